@@ -25,6 +25,11 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     HikariConfig writers();
 
+    /** Returns the default of {@code history.max-bytes}. The tables must exist. */
+    default long defaultMaxBytes() {
+        return 20L << 30;
+    }
+
     /** Begins a transaction that only reads, and that should be interrupted when it is overdue. */
     void beginRead(Sql sql) throws SQLException;
 

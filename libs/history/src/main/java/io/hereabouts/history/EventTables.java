@@ -44,6 +44,7 @@ final class EventTables {
                                 List.of(ENTER, EXIT).contains(event.details().event()))
                         .toList(),
                 EventTables::visitRow);
+        SizeLimit.countEvents(sql, events);
     }
 
     private static List<?> eventRow(Event change) {
@@ -96,12 +97,18 @@ final class EventTables {
                 .findAny()
                 .map(events -> events.keptSince(now))
                 .orElse(Instant.EPOCH);
-        return delete(sql, "events", "arrived < ?", before)
-                || delete(sql, "visits", "arrived < ? AND (exited IS NOT NULL OR replayed)", before);
+        return deleteSome(sql, Instant.EPOCH, before);
     }
 
-    private static boolean delete(Sql sql, String table, String condition, Instant before) throws SQLException {
-        String some = "SELECT id FROM " + table + " WHERE " + condition + " LIMIT " + ROWS_PER_DELETE;
-        return sql.update("DELETE FROM " + table + " WHERE id IN (" + some + ")", before) > 0;
+    /** Deletes like {@link #deleteExpired}, among the rows that arrived between two full hours. */
+    static boolean deleteSome(Sql sql, Instant from, Instant before) throws SQLException {
+        String arrived = "arrived >= ? AND arrived < ?";
+        return delete(sql, "events", arrived, from, before)
+                || delete(sql, "visits", arrived + " AND (exited IS NOT NULL OR replayed)", from, before)
+                || sql.update("DELETE FROM event_sizes WHERE " + arrived, from, before) > 0;
+    }
+
+    private static boolean delete(Sql sql, String table, String condition, Object... parameters) throws SQLException {
+        return sql.update(sql.dialect().deleteAtMost(ROWS_PER_DELETE, table, condition), parameters) > 0;
     }
 }

@@ -65,7 +65,9 @@ final class MessageTables {
             }
         }
         sql.dialect().load(sql, Segment.table(id), messages);
+        long bytes = messages.stream().mapToLong(SizeLimit::bytesOf).sum();
         // These statements come last, because they lock the segment's row against the other recorders.
+        sql.update("UPDATE segments SET bytes = bytes + ? WHERE id = ?", bytes, id);
         sql.update("UPDATE segments SET first_time = ? WHERE id = ? AND first_time > ?", first, id, first);
         sql.update("UPDATE segments SET last_time = ? WHERE id = ? AND last_time < ?", last, id, last);
         sql.update("UPDATE segments SET last_arrived = ? WHERE id = ? AND last_arrived < ?", arrived, id, arrived);
@@ -105,18 +107,19 @@ final class MessageTables {
             if (recordings.stream()
                     .filter(recording -> segment.filters().contains(recording.filter()))
                     .allMatch(recording -> segment.lastArrived().isBefore(recording.keptSince(now)))) {
-                sql.dialect().dropSegment(sql, segment.table());
-                // A recorder may have added newer messages since the segment was listed.
-                if (sql.update(
-                                "DELETE FROM segments WHERE id = ? AND last_arrived = ?",
-                                segment.id(),
-                                segment.lastArrived())
-                        == 0) {
-                    throw new SQLTransactionRollbackException("another recorder has changed the segment");
-                }
+                drop(sql, segment);
                 return true;
             }
         }
         return false;
+    }
+
+    static void drop(Sql sql, Segment segment) throws SQLException {
+        sql.dialect().dropSegment(sql, segment.table());
+        // A recorder may have added newer messages since the segment was listed.
+        if (sql.update("DELETE FROM segments WHERE id = ? AND last_arrived = ?", segment.id(), segment.lastArrived())
+                == 0) {
+            throw new SQLTransactionRollbackException("another recorder has changed the segment");
+        }
     }
 }

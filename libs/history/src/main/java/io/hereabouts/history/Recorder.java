@@ -15,6 +15,7 @@ import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,6 +64,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     private final GenerationsTopic generations;
     private final Feed messages;
     private final Feed events;
+    private final Counter trims;
 
     /** The rules that this recorder has last stored in the database. Only the maintenance thread uses this field. */
     private List<HistoryRule> storedRules = List.of();
@@ -73,6 +75,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
             throws InterruptedException, TimeoutException {
         this.config = config;
         this.database = database;
+        this.trims = metrics.counter("hereabouts.history.trims");
         this.eventsRule = new HistoryRule("events", Recording.EVENTS, config.keepEventsDays());
         KafkaConnection kafka = config.kafka();
         try {
@@ -92,6 +95,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         repeat("hereabouts-history-supervisor", "start recording the history", this::reconcile);
         repeat("hereabouts-history-maintenance", "delete expired history", this::maintain);
         repeat("hereabouts-history-erasures", "erase history", () -> finishErasures(database));
+        repeat("hereabouts-history-size", "limit the size of the history", this::limitSize);
     }
 
     /**
@@ -153,6 +157,29 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         Duration keepErasures = config.topics().retention().plusDays(config.keepEventsDays());
         database.write(sql -> Erasures.expire(sql, now.minus(keepErasures)));
         deleteExpired(database, now);
+    }
+
+    private void limitSize() throws HistoryException {
+        long maxBytes = database.read(sql -> config.maxBytes().orElseGet(sql.dialect()::defaultMaxBytes));
+        if (trim(database, maxBytes)) {
+            if (trims.count() == 0) {
+                LOG.warn(
+                        "The history has reached history.max-bytes ({}), so its oldest rows are deleted early",
+                        maxBytes);
+            }
+            trims.increment();
+        }
+    }
+
+    /** Deletes history until it is within the limit, and returns whether it has exceeded the limit. */
+    static boolean trim(HistoryDatabase database, long maxBytes) throws HistoryException {
+        database.write(sql -> SizeLimit.closeLargeSegments(sql, maxBytes));
+        HistoryDatabase.Query<Boolean> step = sql -> SizeLimit.deleteSome(sql, maxBytes);
+        boolean wasTooLarge = database.writeAndGet(step);
+        if (wasTooLarge) {
+            writeUntilDone(database, step);
+        }
+        return wasTooLarge;
     }
 
     static void finishErasures(HistoryDatabase database) throws HistoryException {

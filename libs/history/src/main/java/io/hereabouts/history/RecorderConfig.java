@@ -10,19 +10,24 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The validated settings of a {@link Recorder}. Immutable.
  *
  * @param topics the Kafka topics as configured in the settings; the recorder finds the current generation itself
  * @param keepEventsDays the days for which events and visits are kept after their arrival
+ * @param maxBytes the size at which the oldest history is deleted; empty for the default of the database
  */
 public record RecorderConfig(
         KafkaConnection kafka,
         TopicCatalogue topics,
         DescriptorLimits descriptors,
         UserPropertyNames names,
-        int keepEventsDays) {
+        int keepEventsDays,
+        Optional<Long> maxBytes) {
+
+    private static final long MIN_BYTES = 1 << 20;
 
     /**
      * Extracts the recorder's configuration from the settings.
@@ -36,11 +41,17 @@ public record RecorderConfig(
             throw new InvalidSettingsException(List.of("history.keep-events is " + keep.toHours()
                     + " h, expected whole days from 1d to " + HistoryRule.MAX_KEEP_DAYS + "d"));
         }
+        Optional<Long> maxBytes = settings.history().maxBytes();
+        if (maxBytes.isPresent() && maxBytes.get() < MIN_BYTES) {
+            throw new InvalidSettingsException(
+                    List.of("history.max-bytes is " + maxBytes.get() + ", expected at least " + MIN_BYTES));
+        }
         return new RecorderConfig(
                 kafka,
                 Settings.topics(settings),
                 Settings.descriptorLimits(settings),
                 new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
-                (int) days);
+                (int) days,
+                maxBytes);
     }
 }

@@ -57,6 +57,14 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
                 each -> List.of(each.keptSince(now), each.filter.value()));
     }
 
+    /** Advances {@link #expiredBefore} for topic filters whose rows are deleted before their {@code keep} has ended. */
+    static void markDeleted(Sql sql, List<TopicFilter> filters, Instant before) throws SQLException {
+        sql.batch(
+                "UPDATE recordings SET expired_before = ? WHERE topic_filter = ? AND expired_before < ?",
+                filters,
+                filter -> List.of(before, filter.value(), before));
+    }
+
     boolean isEvents() {
         return filter.equals(EVENTS);
     }

@@ -79,6 +79,12 @@ final class SqliteDialect implements Dialect {
         return pool;
     }
 
+    @Override
+    public long defaultMaxBytes() {
+        long disk = file.toFile().getTotalSpace();
+        return disk > 0 ? disk / 4 : Dialect.super.defaultMaxBytes();
+    }
+
     private DataSource dataSource(SQLiteConfig config) {
         config.setJournalMode(SQLiteConfig.JournalMode.WAL);
         // A power failure can undo the last transactions. That also undoes their checkpoints, so nothing is lost.

@@ -29,6 +29,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TaskHeader;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,6 +122,45 @@ abstract class HistoryContract {
                 .hasSize(1);
         assertThatThrownBy(() -> database.read(sql -> sql.list(new Select("1", "missing"), row -> 1)))
                 .isInstanceOf(HistoryException.class);
+    }
+
+    @Test
+    void shouldDeleteOnlyTheOldestMessagesOfAFloodAtTheSizeLimit() throws Exception {
+        Partition log = new Partition().add(day(-1), "boat", fix("boats/1", day(-1), 1, "1"));
+        String payload = '"' + "x".repeat(9_000) + '"';
+        for (int second = 0; second < 30; second++) {
+            Instant time = NOON.plusSeconds(second);
+            log.add(time, VAN, fix("fleet/7", time, 1, payload)).recordWith(FLEET, rule("boats/#", 3));
+            assertThat(Recorder.trim(database, 100_000)).isEqualTo(second >= 10);
+        }
+
+        assertThat(track(VAN, TimeRange.ALL, 100))
+                .map(TrackPoint::time)
+                .hasSize(10)
+                .startsWith(NOON.plusSeconds(20));
+        assertThat(payloads("boat")).containsExactly("1");
+        assertThat(queries.messageCoverage(null, List.of("fleet/7"), new TimeRange(NOON, day(1)), day(1))
+                        .notRecorded())
+                .containsExactly(new TimeRange(NOON, NOON.plusMillis(19_001)));
+    }
+
+    @Test
+    void shouldDeleteTheOldestEventsAndVisitsAtTheSizeLimit() throws Exception {
+        Partition log = new Partition();
+        for (int n = 0; n < 3; n++) {
+            log.add(
+                    day(n),
+                    VAN,
+                    Publications.event(TrackerTopics.EVENTS, "exit", "site/" + n, day(n).minusSeconds(9), day(n), ""));
+        }
+        log.recordWith(ALL_EVENTS);
+
+        assertThat(Recorder.trim(database, 2_000)).isTrue();
+
+        assertThat(events(null)).containsExactlyInAnyOrder("exit site/1", "exit site/2");
+        assertThat(visits(TimeRange.ALL)).hasSize(2);
+        assertThat(queries.eventCoverage(new TimeRange(NOON, day(2)), day(2)).notRecorded())
+                .containsExactly(new TimeRange(NOON, NOON.plusSeconds(3_600)));
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -61,7 +62,8 @@ class RecorderIT {
         String url = "jdbc:postgresql://127.0.0.1:" + network.port() + "/" + postgis.name();
         HistoryDatabase database =
                 started.add(HistoryDatabase.postgis(PostgisConnection.of(url, postgis.user(), postgis.password())));
-        RecorderConfig config = new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 90);
+        RecorderConfig config =
+                new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 90, Optional.empty());
         List<MeterRegistry> metrics = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
         for (MeterRegistry each : metrics) {
             started.add(Recorder.launch(config, database, each));

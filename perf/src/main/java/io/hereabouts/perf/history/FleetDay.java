@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,8 @@ final class FleetDay {
     FleetDay(KafkaConnection kafka, String prefix, int vehicles, long seed)
             throws ExecutionException, InterruptedException {
         TopicCatalogue topics = new TopicCatalogue(prefix, PARTITIONS, (short) 1, Duration.ofDays(1));
-        this.config = new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, UserPropertyNames.DEFAULT, 1);
+        this.config = new RecorderConfig(
+                kafka, topics, DescriptorLimits.DEFAULT, UserPropertyNames.DEFAULT, 1, Optional.of(Long.MAX_VALUE));
         this.vehicles = vehicles;
         this.random = new Random(seed);
         try (TopicAdmin admin = new TopicAdmin(kafka, topics);

@@ -53,6 +53,20 @@ class HistoryFullDiskIT {
     }
 
     @Test
+    void shouldDeleteHistoryBeyondItsSizeLimit() throws Exception {
+        Component console = cluster.add(
+                Component.start(Component.Kind.CONSOLE, cluster.settings("history.max-bytes=2000000"), waitsFor -> {}));
+        ApiClient api = new ApiClient(console.consoleUrl().orElseThrow(), "Accept", "*/*");
+
+        replaySixMegabytes();
+
+        await().untilAsserted(
+                        () -> assertThat(new Http(console.httpPort()).metrics().get("hereabouts_history_trims_total"))
+                                .isPositive());
+        await().untilAsserted(() -> assertThat(recorded(api)).isLessThan(MESSAGES / 3));
+    }
+
+    @Test
     @Tag("chaos")
     void shouldReportAFullTablespaceOfPostgisAndLoseNothing() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();

@@ -482,6 +482,9 @@ public interface StackSettings {
         /** The time for which events and visits are kept after their arrival, in whole days. */
         @WithDefault("90d")
         Duration keepEvents();
+
+        /** The size at which the oldest history is deleted. The default depends on the database. */
+        Optional<Long> maxBytes();
     }
 
     /** The settings of the trackers for the webhooks in the rules. */

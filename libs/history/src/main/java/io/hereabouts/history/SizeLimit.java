@@ -1,0 +1,101 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces {@code history.max-bytes} by deleting the oldest rows of the largest recording, so that a flood on one topic
+ * filter does not displace the history of the others. The events and visits count as one recording.
+ *
+ * <p>Sizes are estimated when rows are written. They are not measured, because SQLite would have to read a whole table,
+ * and a table in PostgreSQL does not shrink when rows are deleted. Stateless.
+ */
+final class SizeLimit {
+    /** A segment is closed at this fraction of the limit, so that dropping it deletes only a part of a busy day. */
+    private static final int SEGMENTS = 20;
+
+    /** The bytes of a message's other columns, its row header and its index entry. */
+    private static final int MESSAGE_OVERHEAD = 150;
+
+    /** The bytes of an event's other columns, its visit and their index entries. */
+    private static final int EVENT_OVERHEAD = 600;
+
+    private SizeLimit() {}
+
+    static long bytesOf(Change.Message message) {
+        byte[] raw = message.rawPayload();
+        return MESSAGE_OVERHEAD
+                + 2 * bytesOf(message.entity())
+                + bytesOf(message.topic())
+                + (raw == null ? bytesOf(message.json()) : raw.length);
+    }
+
+    private static long bytesOf(@Nullable String text) {
+        return text == null ? 0 : text.getBytes(UTF_8).length;
+    }
+
+    static void countEvents(Sql sql, List<Change.Event> events) throws SQLException {
+        Map<Instant, Long> byHour = new TreeMap<>();
+        for (Change.Event event : events) {
+            long bytes = EVENT_OVERHEAD
+                    + bytesOf(event.json())
+                    + bytesOf(event.details().payload());
+            byHour.merge(event.arrived().truncatedTo(ChronoUnit.HOURS), bytes, Long::sum);
+        }
+        sql.batch(
+                "INSERT INTO event_sizes VALUES (?, ?)"
+                        + " ON CONFLICT (arrived) DO UPDATE SET bytes = event_sizes.bytes + excluded.bytes",
+                byHour.entrySet(),
+                hour -> List.of(hour.getKey(), hour.getValue()));
+    }
+
+    /** Renames the large segments, so that recorders no longer find them and create new ones. */
+    static void closeLargeSegments(Sql sql, long maxBytes) throws SQLException {
+        sql.update(
+                "UPDATE segments SET name = name || ' closed ' || id WHERE bytes > ? AND name NOT LIKE '% closed %'",
+                maxBytes / SEGMENTS);
+    }
+
+    /** Deletes one segment or some events. Returns false, and deletes nothing, if the history is within the limit. */
+    static boolean deleteSome(Sql sql, long maxBytes) throws SQLException {
+        // The candidates are read before the sizes. Otherwise two recorders could each delete for the same excess.
+        List<Long> segments = sql.list(
+                new Select("id", "segments")
+                        .where("bytes > 0 AND topic_filters = (SELECT topic_filters FROM segments"
+                                + " GROUP BY topic_filters ORDER BY sum(bytes) DESC LIMIT 1)")
+                        .then("ORDER BY last_arrived, id LIMIT 1"),
+                row -> row.getLong(1));
+        List<Instant> hours = sql.list(
+                new Select("arrived", "event_sizes").then("ORDER BY arrived LIMIT 1"), row -> sql.time(row, 1));
+        LongSummaryStatistics messages = new LongSummaryStatistics();
+        sql.list(new Select("sum(bytes)", "segments").then("GROUP BY topic_filters"), row -> row.getLong(1))
+                .forEach(messages::accept);
+        long events = sql.list(new Select("sum(bytes)", "event_sizes"), row -> row.getLong(1))
+                .get(0);
+        if (messages.getSum() + events <= maxBytes) {
+            return false;
+        }
+        if (events > messages.getMax() && !hours.isEmpty()) {
+            Instant end = hours.get(0).plus(1, ChronoUnit.HOURS);
+            Recording.markDeleted(sql, List.of(Recording.EVENTS), end);
+            EventTables.deleteSome(sql, hours.get(0), end);
+            return true;
+        }
+        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+            if (segments.contains(segment.id())) {
+                MessageTables.drop(sql, segment);
+                Recording.markDeleted(
+                        sql, segment.filters(), segment.lastArrived().plusMillis(1));
+            }
+        }
+        return true;
+    }
+}
