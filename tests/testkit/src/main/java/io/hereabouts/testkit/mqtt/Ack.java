@@ -5,6 +5,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5MessageException;
 import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
+import com.hivemq.client.mqtt.mqtt5.message.publish.pubrec.Mqtt5PubRec;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public record Ack(int code, String reason) {
 
     /**
      * Returns the outcome of a request that failed with this exception of the MQTT client. The reason code is read from
-     * the SUBACK, PUBACK or DISCONNECT in the exception's causes.
+     * the SUBACK, PUBACK, PUBREC or DISCONNECT in the exception's causes.
      */
     public static Ack of(Throwable failure) {
         Throwable cause = failure;
@@ -43,6 +44,9 @@ public record Ack(int code, String reason) {
         }
         if (packet instanceof Mqtt5PubAck puback) {
             return of(puback.getReasonCode(), puback.getReasonString());
+        }
+        if (packet instanceof Mqtt5PubRec pubrec) {
+            return of(pubrec.getReasonCode(), pubrec.getReasonString());
         }
         if (packet instanceof Mqtt5Disconnect disconnect) {
             return of(disconnect.getReasonCode(), disconnect.getReasonString());
