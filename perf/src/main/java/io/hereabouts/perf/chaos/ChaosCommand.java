@@ -48,7 +48,8 @@ public final class ChaosCommand extends Benchmark {
             split = ",",
             showDefaultValue = Visibility.NEVER,
             description = {
-                "edge, router, resolver, kafka (each killed), stall (any of them frozen), outage (no Kafka for 60 s),",
+                "edge, router, resolver, kafka (each killed), stall (any of them frozen), outage (no Kafka for 330 s),",
+                "ahead, back (steps of the clock, which need libfaketime),",
                 "postgis (stopped), cut (clients' connections), move (clients, to the other edge),",
                 "disk (an edge is killed and loses its data), broker (each of three is killed in turn).",
                 "Default: all but broker; with --brokers 3, broker."
@@ -128,7 +129,8 @@ public final class ChaosCommand extends Benchmark {
         List<Step> schedule = moves > 0
                 ? Schedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
                 : Schedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
-        ChaosStack.Layout layout = new ChaosStack.Layout(brokers, faults().contains(Fault.POSTGIS));
+        ChaosStack.Layout layout = new ChaosStack.Layout(
+                brokers, faults().contains(Fault.POSTGIS), faults().stream().anyMatch(Fault::stepsClock));
         ChaosTest.run(schedule, seed, rate, devices, layout, progress, result);
     }
 

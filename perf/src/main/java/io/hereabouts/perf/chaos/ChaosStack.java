@@ -19,6 +19,7 @@ import io.hereabouts.testkit.postgis.PrivateCluster;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.process.WallClock;
 import io.hereabouts.world.WorldUnavailableException;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -67,6 +69,8 @@ final class ChaosStack implements AutoCloseable {
     private final List<String> jvmOptions;
     private final Path directory;
     private final KafkaCluster kafka;
+    private final WallClock clock;
+    private final Map<String, String> environment;
     private @Nullable PrivateCluster postgis;
 
     /**
@@ -74,6 +78,7 @@ final class ChaosStack implements AutoCloseable {
      *
      * @param brokers the number of Kafka brokers; see {@link KafkaCluster}
      * @param withPostgis true to store the world model in PostGIS, false to keep it in memory
+     * @param withSteppedClock true to run all JVMs on {@link #clock}, which needs libfaketime
      * @param brokerSettings additional settings for the Kafka brokers
      * @param settings additional settings for the processes of Hereabouts
      * @param jvmOptions additional options for the JVMs of those processes
@@ -81,12 +86,13 @@ final class ChaosStack implements AutoCloseable {
     record Layout(
             int brokers,
             boolean withPostgis,
+            boolean withSteppedClock,
             Map<String, String> brokerSettings,
             Map<String, String> settings,
             List<String> jvmOptions) {
 
-        Layout(int brokers, boolean withPostgis) {
-            this(brokers, withPostgis, Map.of(), Map.of(), List.of());
+        Layout(int brokers, boolean withPostgis, boolean withSteppedClock) {
+            this(brokers, withPostgis, withSteppedClock, Map.of(), Map.of(), List.of());
         }
     }
 
@@ -96,8 +102,10 @@ final class ChaosStack implements AutoCloseable {
         settings.putAll(layout.settings());
         this.directory = keep(TempDirectory.create()).path();
         try {
+            this.clock = new WallClock(directory);
+            this.environment = layout.withSteppedClock() ? clock.environment() : Map.of();
             progress.line("starting Kafka");
-            this.kafka = keep(KafkaCluster.start(directory, layout.brokers(), layout.brokerSettings()));
+            this.kafka = keep(KafkaCluster.start(directory, layout.brokers(), layout.brokerSettings(), environment));
             kafka.startAll();
             settings.putAll(kafka.stackSettings());
             startAll(city, layout.withPostgis(), progress);
@@ -177,7 +185,7 @@ final class ChaosStack implements AutoCloseable {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
         own.put("data", data(part.toString()).toString());
-        processes.put(part, Processes.command(kind.toString(), own, jvmOptions));
+        processes.put(part, Processes.command(kind.toString(), own, jvmOptions, environment));
         started.push(() -> process(part).kill());
     }
 
@@ -225,6 +233,17 @@ final class ChaosStack implements AutoCloseable {
             all.put(KafkaCluster.name(id), brokers.get(id));
         }
         return all;
+    }
+
+    /** Returns the processes of Hereabouts, with the edges last. */
+    List<Part> parts() {
+        return processes.keySet().stream()
+                .sorted(Comparator.comparing(part -> part.kind() == Step.Kind.EDGE))
+                .toList();
+    }
+
+    WallClock clock() {
+        return clock;
     }
 
     KafkaCluster kafka() {

@@ -18,8 +18,15 @@ enum Fault {
     KAFKA(0, 5, 25),
     /** An edge, a router, the resolver or a Kafka broker is paused with SIGSTOP for 8 to 15 s. */
     STALL(8, 15, 25),
-    /** All Kafka brokers are shut down, and restarted a minute later. */
-    OUTAGE(60, 60, 40),
+    /**
+     * All Kafka brokers are shut down for 330 s. That outlasts every timeout of Kafka's clients, of which
+     * {@code task.timeout.ms} and {@code max.poll.interval.ms} are the longest.
+     */
+    OUTAGE(330, 330, 40),
+    /** The wall clock of all processes steps ahead by ten minutes, once every 5 s. */
+    AHEAD(10, 25, 25),
+    /** The wall clock of all processes steps back by an hour. Ours exit, and are restarted together with Kafka. */
+    BACK(0, 0, 60),
     /** PostgreSQL is stopped abruptly for 8 to 15 s. A run with this fault stores the world model in PostGIS. */
     POSTGIS(8, 15, 15),
     /** The clients of one edge lose their connections, and cannot reconnect for 2 to 6 s. */
@@ -53,16 +60,20 @@ enum Fault {
         return recoverySeconds;
     }
 
+    boolean stepsClock() {
+        return this == AHEAD || this == BACK;
+    }
+
     boolean killsEdge() {
         return this == EDGE || this == DISK;
     }
 
     /**
      * Returns whether a message that was counted as dropped may still arrive after this fault. This happens if a
-     * process is killed after a write has succeeded, but before the write was acknowledged.
+     * process is killed, or a batch expires, after a write has succeeded but before it was acknowledged.
      */
     boolean mayOvercountDrops() {
-        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER;
+        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER || stepsClock();
     }
 
     @Override

@@ -3,11 +3,14 @@ package io.hereabouts.perf.chaos;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.process.ChildProcess;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Injects the faults of a schedule into a stack, and ends each fault after its duration. Not thread-safe. */
 final class FaultInjector {
+    private static final int PAUSED_SECONDS = 2;
+    private static final int RUNNING_SECONDS = 3;
 
     private final ChaosStack stack;
     private final Roaming roaming;
@@ -55,6 +58,8 @@ final class FaultInjector {
                 TimeUnit.SECONDS.sleep(step.seconds());
                 stack.kafka().startAll();
             }
+            case AHEAD -> stepAhead(process, step.seconds());
+            case BACK -> stepBack();
             case BROKER -> stack.kafka().killNext();
             case POSTGIS -> {
                 stack.postgis().stop();
@@ -66,6 +71,36 @@ final class FaultInjector {
                 }
             }
             case CUT -> roaming.cut(roaming.clientsOf(step.part().index()), step.seconds());
+        }
+    }
+
+    /** Pauses the broker during each step, because only a batch that is waiting at that moment expires. */
+    private void stepAhead(ChildProcess broker, int seconds) throws InterruptedException {
+        for (int left = seconds; left > 0; left -= PAUSED_SECONDS + RUNNING_SECONDS) {
+            broker.pause();
+            try {
+                stack.clock().step(Duration.ofMinutes(10));
+                TimeUnit.SECONDS.sleep(PAUSED_SECONDS);
+            } finally {
+                broker.resume();
+            }
+            TimeUnit.SECONDS.sleep(RUNNING_SECONDS);
+        }
+    }
+
+    private void stepBack() throws MeasurementException, InterruptedException {
+        long stepped = System.nanoTime();
+        stack.clock().step(Duration.ofHours(-1));
+        for (Step.Part part : stack.parts()) {
+            stack.process(part).awaitExit(ChaosTest.TIMEOUT);
+        }
+        stack.kafka().brokers().forEach(ChildProcess::kill);
+        stack.kafka().startAll();
+        for (Step.Part part : stack.parts()) {
+            stack.restart(part);
+        }
+        for (int edge = 0; edge < ChaosStack.EDGES; edge++) {
+            roaming.interrupted(roaming.clientsOf(edge), stepped, System.nanoTime());
         }
     }
 

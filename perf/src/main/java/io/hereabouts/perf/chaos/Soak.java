@@ -102,7 +102,7 @@ final class Soak {
     static void run(Duration duration, long seed, int rate, int brokers, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
         SeededCity city = SeededCity.generate(seed, ChaosTest.CITY_SIZE);
-        var layout = new ChaosStack.Layout(brokers, false, BROKER_SETTINGS, SETTINGS, JVM_OPTIONS);
+        var layout = new ChaosStack.Layout(brokers, false, false, BROKER_SETTINGS, SETTINGS, JVM_OPTIONS);
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
                 Roaming roaming = new Roaming(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);

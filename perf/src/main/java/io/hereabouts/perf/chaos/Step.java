@@ -45,6 +45,8 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
                     case DISK -> "SIGKILL " + part + ", started again without its data" + after;
                     case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
                     case OUTAGE -> part + " stopped, started again" + after;
+                    case AHEAD -> "clock stepped ahead repeatedly for " + seconds + " s";
+                    case BACK -> "clock stepped back by an hour, all processes started again";
                     case POSTGIS -> "PostGIS stopped, started again" + after;
                     case CUT -> "clients of " + part + " disconnected, restored" + after;
                     case BROKER -> "SIGKILL the next broker, started again when the stack has recovered";

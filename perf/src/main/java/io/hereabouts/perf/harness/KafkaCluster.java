@@ -48,13 +48,20 @@ public final class KafkaCluster implements AutoCloseable {
      *
      * @param directory the parent of the brokers' data directories, each of which is named by {@link #name}
      * @param more additional broker settings
+     * @param environment additional environment variables
      */
-    public static KafkaCluster start(Path directory, int size, Map<String, String> more)
+    public static KafkaCluster start(
+            Path directory, int size, Map<String, String> more, Map<String, String> environment)
             throws IOException, GeneralSecurityException {
-        return new KafkaCluster(directory, size, more, size > 1 ? KafkaSecurity.make(directory) : null);
+        return new KafkaCluster(directory, size, more, environment, size > 1 ? KafkaSecurity.make(directory) : null);
     }
 
-    private KafkaCluster(Path directory, int size, Map<String, String> more, @Nullable KafkaSecurity security) {
+    private KafkaCluster(
+            Path directory,
+            int size,
+            Map<String, String> more,
+            Map<String, String> environment,
+            @Nullable KafkaSecurity security) {
         // Each node has a port for the listeners BROKER and CONTROLLER.
         List<Integer> ports = IntStream.generate(Ports::free)
                 .distinct()
@@ -93,7 +100,7 @@ public final class KafkaCluster implements AutoCloseable {
         for (int id = 0; id < size; id++) {
             settings.put("node.id", String.valueOf(id));
             settings.put("listeners", "BROKER://" + addresses.get(id) + ",CONTROLLER://" + addresses.get(size + id));
-            brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings));
+            brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings, environment));
         }
     }
 

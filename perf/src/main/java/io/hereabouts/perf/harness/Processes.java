@@ -37,8 +37,10 @@ public final class Processes {
      * Starts a Kafka broker with a small heap, on a fixed port that it keeps across restarts. Returns at once, because
      * a node of a cluster is not ready until the other nodes run. Use {@link #awaitReady(ChildProcess)} to wait.
      */
-    public static ChildProcess startKafka(Path directory, int port, Map<String, String> settings) {
+    public static ChildProcess startKafka(
+            Path directory, int port, Map<String, String> settings, Map<String, String> environment) {
         return small(ChildMain.KAFKA)
+                .environment(environment)
                 .arguments(directory, port)
                 .settings(settings)
                 .start();
@@ -49,9 +51,11 @@ public final class Processes {
     }
 
     /** Runs a command such as {@code hereabouts router} with a small heap. */
-    public static ChildProcess command(String name, Map<String, String> settings, List<String> jvmOptions)
+    public static ChildProcess command(
+            String name, Map<String, String> settings, List<String> jvmOptions, Map<String, String> environment)
             throws MeasurementException, InterruptedException {
-        return startIsolated(small(name).options(jvmOptions).arguments(setOptions(settings)));
+        return startIsolated(
+                small(name).options(jvmOptions).environment(environment).arguments(setOptions(settings)));
     }
 
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */

@@ -68,7 +68,7 @@ public final class HistoryBenchmark extends Benchmark {
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         try (Started started = new Started()) {
             Path directory = started.add(TempDirectory.create()).path();
-            KafkaCluster cluster = started.add(KafkaCluster.start(directory, 1, Map.of()));
+            KafkaCluster cluster = started.add(KafkaCluster.start(directory, 1, Map.of(), Map.of()));
             cluster.startAll();
             KafkaConnection kafka =
                     KafkaConnection.to(requireNonNull(cluster.stackSettings().get("kafka.bootstrap-servers")));

@@ -43,12 +43,9 @@ class ChaosIT {
         // The router stalls for longer than its session timeout.
         append(schedule, Fault.STALL, new Part(Kind.ROUTER, 1), 8);
         append(schedule, Fault.CUT, new Part(Kind.EDGE, 0), 2);
-        Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));
 
-        ChaosTest.run(schedule, SEED, RATE, DEVICES, new ChaosStack.Layout(1, false), System.out::println, builder);
+        Result result = run(schedule);
 
-        Result result = builder.build();
-        System.out.println(Report.text(result));
         assertNothingLost(result);
         assertThat(figures(result, ".*recovery time")).as("each fault happened").hasSize(8);
         assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", MOVES, MOVES));
@@ -69,6 +66,36 @@ class ChaosIT {
         assertNothingLost(result);
         assertThat(result.invariants()).contains(new Invariant("warnings of topics check", 0, 0));
         assertThat(result.notes()).anyMatch(note -> note.matches("killed kafka-., the active controller.*"));
+    }
+
+    @Test
+    void shouldLoseNothingWhenTheClockSteps() throws Exception {
+        List<Step> schedule = new ArrayList<>();
+        append(schedule, Fault.AHEAD, new Part(Kind.KAFKA, 0), 25);
+        append(schedule, Fault.BACK, new Part(Kind.KAFKA, 0), 0);
+
+        assertNothingLost(run(schedule));
+    }
+
+    @Test
+    void shouldLoseNothingInAnOutageThatOutlastsEveryTimeout() throws Exception {
+        assertNothingLost(run(Schedule.of(SEED, List.of(Fault.OUTAGE), ChaosStack.EDGES, ChaosStack.ROUTERS, 0)));
+    }
+
+    private static Result run(List<Step> schedule) throws Exception {
+        boolean stepsClock = schedule.stream().anyMatch(step -> step.fault().stepsClock());
+        Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));
+        ChaosTest.run(
+                schedule,
+                SEED,
+                RATE,
+                DEVICES,
+                new ChaosStack.Layout(1, false, stepsClock),
+                System.out::println,
+                builder);
+        Result result = builder.build();
+        System.out.println(Report.text(result));
+        return result;
     }
 
     private static void append(List<Step> schedule, Fault fault, Part part, int seconds) {

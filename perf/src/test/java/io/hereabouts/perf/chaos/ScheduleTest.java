@@ -18,7 +18,7 @@ class ScheduleTest {
 
     @Test
     void shouldLetEachFaultHappenBeforeAnyHappensAgain() {
-        List<Step> steps = of(17, 1_800);
+        List<Step> steps = of(17, 3_600);
 
         assertThat(steps).hasSizeGreaterThan(2 * ALL.size());
         for (int turn = 0; (turn + 1) * ALL.size() <= steps.size(); turn++) {
