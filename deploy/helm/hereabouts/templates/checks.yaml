@@ -36,10 +36,6 @@
   {{- end }}
 {{- end }}
 
-{{- if .Values.files }}
-  {{- fail "files was removed. Store the rules with 'hereabouts rules apply'; see docs/guides/upgrading.md." }}
-{{- end }}
-
 {{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"

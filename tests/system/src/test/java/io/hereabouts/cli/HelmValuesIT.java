@@ -39,7 +39,6 @@ class HelmValuesIT {
                     settings.hereabouts\\.edge\\.id=a    | Remove the prefix
                     settings.router.threads=2            | object
                     console.ingress.host=                | console.ingress.host is not set
-                    files.tracker\\.yaml=silence         | hereabouts rules apply
                     edges.replicas=3                     | not allowed
                     edge.replica=3                       | not allowed
                     """)

@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lets the real version 2.0.0 store some state, runs the commands of the guide to upgrading, and checks that this
+ * Lets the real version 3.0.0 store some state, runs the commands of the guide to upgrading, and checks that this
  * version continues from that state. The old version is built from the Git history, and kept in {@code target}.
  */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class UpgradeIT {
 
-    /** The last commit whose version is 2.0.0. */
-    private static final String OLD_COMMIT = "1e106e3ed6b934bfd19d50fbb5481604366e3cdd";
+    /** The last commit whose version is 3.0.0. */
+    private static final String OLD_COMMIT = "fb13c1ccf25686f8a1c44e54c5f0803b9880978e";
 
-    private static final Path OLD_JARS = Path.of("target", "hereabouts-2.0.0").toAbsolutePath();
+    private static final Path OLD_JARS = Path.of("target", "hereabouts-3.0.0").toAbsolutePath();
     private static final Path ROOT = Path.of("../..").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long SESSION_SECONDS = 3_600;
@@ -102,8 +102,9 @@ class UpgradeIT {
         writeOldConfiguration(storageSettings);
         install(OLD_JARS + "/*");
         assertThat(ShellCommand.run("hereabouts --version", home, environment()))
-                .contains("hereabouts 2.0.0");
-        try (var old = new ShellCommand("hereabouts up --config hereabouts.properties", home, environment())) {
+                .contains("hereabouts 3.0.0");
+        try (var old = new ShellCommand(
+                "hereabouts up --config hereabouts.properties --set rules.file=rules.yaml", home, environment())) {
             await().atMost(TIMEOUT).until(() -> !old.isAlive() || old.output().contains("console: "));
             assertThat(old.isAlive()).as("%s", old).isTrue();
             createState();
@@ -111,7 +112,7 @@ class UpgradeIT {
         }
 
         install(System.getProperty("java.class.path"));
-        Files.writeString(home.resolve("steps.md"), section("Stop, back up and convert") + section(section) + "## End");
+        Files.writeString(home.resolve("steps.md"), section("Stop and back up") + section(section) + "## End");
         try (Walkthrough reader = new Walkthrough(home, "steps.md", environment())) {
             reader.followUntil("## End");
             assertStateContinues();
@@ -122,9 +123,6 @@ class UpgradeIT {
         Files.writeString(
                 home.resolve("hereabouts.properties"),
                 """
-                devices.file=devices.yaml
-                tracker.file=tracker.yaml
-                router.transaction-timeout=30s
                 topics.partitions=2
                 http.port=0
                 mqtt.port=%s
@@ -132,17 +130,15 @@ class UpgradeIT {
                 %s
                 """
                         .formatted(mqttPort, consolePort, storageSettings));
-        // Neither file ends with a line break, which joining them must tolerate.
         Files.writeString(
-                home.resolve("devices.yaml"),
-                "publish: [{topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}]");
-        Files.writeString(
-                home.resolve("tracker.yaml"),
-                "collections: {customers: {topic: 'fleet/#',"
-                        + " geofences: {stages: [{categories: [site]}]}, distance: 50}}");
+                home.resolve("rules.yaml"),
+                """
+                publish: [{topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}]
+                collections: {customers: {topic: 'fleet/#', geofences: {stages: [{categories: [site]}]}, distance: 50}}
+                """);
     }
 
-    /** Leaves a van inside site 12, a retained message, and two offline sessions with queued messages. */
+    /** Leaves a van inside site 12, its visit, a retained message, and two offline sessions with queued messages. */
     private void createState() throws Exception {
         Files.copy(ROOT.resolve("docs/examples/sites.csv"), home.resolve("sites.csv"));
         ShellCommand.run(
@@ -176,6 +172,7 @@ class UpgradeIT {
                 return !device.received().isEmpty();
             });
         }
+        awaitAnswer("/api/history/visits?entity=van/7", "site/12");
     }
 
     private void assertStateContinues() {

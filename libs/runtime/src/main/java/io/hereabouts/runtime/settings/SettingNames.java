@@ -27,28 +27,10 @@ final class SettingNames {
                     .sorted()
                     .toList();
 
-    /** The settings of version 2.0.0 that no longer exist. */
-    private static final List<String> REMOVED = List.of("router.guarantee", "router.transaction-timeout");
-
-    private static final String WHY_REMOVED =
-            "routers no longer use transactions, because edges discard duplicates; delete this setting";
-
-    /** The settings of version 2.0.0 that the document of rules has replaced. */
-    private static final List<String> REPLACED = List.of("devices.file", "tracker.file");
-
-    private static final String USE_RULES =
-            " was removed: put the keys of both old files into one file, and store it with 'hereabouts rules apply"
-                    + " FILE'; for 'up' and a field edge, you can set rules.file instead";
-
     private SettingNames() {}
 
     static String describeUnknown(String key) {
-        if (REMOVED.contains(key)) {
-            return key + " was removed: " + WHY_REMOVED;
-        }
-        if (REPLACED.contains(key)) {
-            return key + USE_RULES;
-        }
+
         return key + " is not a setting" + Spelling.didYouMean(suggest(key)) + "; see docs/reference/configuration.md";
     }
 
@@ -58,19 +40,7 @@ final class SettingNames {
     }
 
     /**
-     * Returns an error for each environment variable that names an old file of rules. A warning would not do, because
-     * the process would run without these rules.
-     */
-    static List<String> errors(Set<String> variables) {
-        return REPLACED.stream()
-                .map(key -> VARIABLE_PREFIX + asVariable(key))
-                .filter(variables::contains)
-                .map(variable -> variable + USE_RULES)
-                .toList();
-    }
-
-    /**
-     * Returns a warning for each environment variable that is not a setting, but resembles one or was one. Other
+     * Returns a warning for each environment variable that is not a setting, but resembles one. Other
      * variables with the prefix {@code HEREABOUTS_} are normal: Kubernetes, for example, defines them for a service of
      * that name.
      */
@@ -87,9 +57,7 @@ final class SettingNames {
 
     private static Optional<String> warning(String name) {
         String ignored = "The environment variable " + VARIABLE_PREFIX + name + " is not a setting and is ignored";
-        if (REMOVED.stream().anyMatch(key -> asVariable(key).equalsIgnoreCase(name))) {
-            return Optional.of(ignored + ": " + WHY_REMOVED);
-        }
+
         return suggest(name, SettingNames::asVariable)
                 .map(meant -> ignored + Spelling.didYouMean(Optional.of(VARIABLE_PREFIX + meant)));
     }

@@ -79,10 +79,7 @@ public final class Settings {
             builder.withSources(
                     new PropertiesConfigSource(read(file.get()), file.get().toString(), FILE));
         }
-        List<String> errors = SettingNames.errors(environment.keySet());
-        if (!errors.isEmpty()) {
-            throw new InvalidSettingsException(errors);
-        }
+
         for (String warning : SettingNames.warnings(environment.keySet())) {
             // The logger is not a constant, because starting the logging system would slow down every short command.
             LoggerFactory.getLogger(Settings.class).warn(warning);

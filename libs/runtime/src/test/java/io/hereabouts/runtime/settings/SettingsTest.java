@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,26 +78,6 @@ class SettingsTest {
         assertThatThrownBy(() -> Settings.kafka(settings))
                 .isInstanceOf(InvalidSettingsException.class)
                 .hasMessageContaining("kafka.bootstrap-servers is '" + servers + "', expected host:port");
-    }
-
-    @Test
-    void shouldRefuseTheOldFilesOfRulesWithAdvice() {
-        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of("devices.file", "a.yaml"), Map.of()))
-                .hasMessageContainingAll("devices.file was removed", "hereabouts rules apply");
-        assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of(), Map.of("HEREABOUTS_TRACKER_FILE", "a.yaml")))
-                .hasMessageContainingAll("HEREABOUTS_TRACKER_FILE was removed", "hereabouts rules apply");
-    }
-
-    @Test
-    void shouldExplainARemovedSetting() {
-        assertThatThrownBy(
-                        () -> Settings.load(Optional.empty(), Map.of("router.guarantee", "exactly_once_v2"), Map.of()))
-                .isInstanceOf(InvalidSettingsException.class)
-                .hasMessageContaining("router.guarantee was removed: routers no longer use transactions");
-        assertThat(SettingNames.warnings(Set.of("HEREABOUTS_ROUTER_GUARANTEE")))
-                .singleElement()
-                .asString()
-                .contains("is ignored: routers no longer use transactions");
     }
 
     @Test
