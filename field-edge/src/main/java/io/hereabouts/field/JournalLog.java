@@ -172,7 +172,8 @@ final class JournalLog implements DeliveryLog {
         return new Delivery(
                 ParsedRow.GENERATION,
                 parsed.row().entry().run(),
-                0L,
+                /* owner= */ 0L,
+                /* leaderEpoch= */ 0,
                 parsed.row().entry().counter(),
                 handles,
                 publication);

@@ -183,7 +183,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 retained.sink(),
                 security::isKnown);
         var consumer = new DeliveryConsumer(
-                lifecycle, config, loop, eventLoops, metrics, sessionTopic.checkpoint(), backpressure::passed);
+                lifecycle, config, loop, eventLoops, metrics, admin, sessionTopic.checkpoint(), backpressure::passed);
         var dispatcher = new DeliveryDispatcher(
                 table,
                 subscriptions,

@@ -286,6 +286,7 @@ public final class ScriptedPipeline implements AutoCloseable {
                         topics.generation().number(),
                         publication.partition(),
                         asOwner,
+                        publication.leaderEpoch().orElse(0),
                         offset,
                         all,
                         all.length,

@@ -18,6 +18,7 @@ final class DeadLetter {
             Record<byte[], byte[]> record, RecordMetadata source, String reason, @Nullable String detail) {
         boolean whole = DeadLetters.fits(record.key(), record.value(), record.headers());
         RecordHeaders headers = new RecordHeaders(whole ? record.headers() : DeadLetters.omitted());
+        LeaderEpochHeader.removeFrom(headers);
         DeadLetters.headers(reason, detail, source.topic(), source.partition(), source.offset())
                 .forEach(headers::add);
         return new Record<>(whole ? record.key() : null, whole ? record.value() : null, record.timestamp(), headers);

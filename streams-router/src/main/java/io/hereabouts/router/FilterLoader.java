@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.schemas.kafka.OwnerEpochs;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ interface FilterLoader {
      *
      * @param owner the unique id of the state store that takes over the partition
      * @param from the offset that {@link #read} returned
-     * @return the offset of the Owner record, which is the task's ownership epoch
+     * @return the task's {@linkplain OwnerEpochs ownership epoch}
      */
     long takeOver(int partition, String owner, long from, RecordSink sink);
 

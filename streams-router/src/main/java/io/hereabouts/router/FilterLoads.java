@@ -3,6 +3,7 @@ package io.hereabouts.router;
 import io.hereabouts.model.index.FilterIndex;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.OwnerEpochs;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.Map;
@@ -107,7 +108,7 @@ final class FilterLoads implements AutoCloseable {
                 "Loaded partition {}: {} pairs, owner {}, in {} ms",
                 partition,
                 read.index().pairs(),
-                own,
+                OwnerEpochs.offsetOf(own),
                 took.toMillis());
         return new Loaded(read.index(), own);
     }

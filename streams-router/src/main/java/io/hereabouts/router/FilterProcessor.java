@@ -73,7 +73,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
      * outdated ones.
      */
     private void ageTombstones() {
-        if (lastOffset >= store.owner()) {
+        if (lastOffset >= store.ownerOffset()) {
             store.index().ageTombstones(TOMBSTONE_MINUTES);
         }
     }
@@ -136,7 +136,7 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             throw new UndecodableException("barrier: " + e.getMessage());
         }
         // A barrier before the Owner record needs no wait, because the load read the interests to their end.
-        if (source.offset() > store.owner()) {
+        if (source.offset() > store.ownerOffset()) {
             try {
                 barrier.getPositions()
                         .forEach(position -> feed.await(position.getPartition(), position.getEndOffset()));

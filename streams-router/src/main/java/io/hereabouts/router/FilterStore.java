@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.FilterIndex;
+import io.hereabouts.schemas.kafka.OwnerEpochs;
 import java.util.UUID;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
@@ -70,11 +71,15 @@ final class FilterStore implements StateStore {
     }
 
     /**
-     * Returns the ownership epoch, which is the offset of this store's Owner record. Edges use it to drop records from
-     * earlier owners of the partition.
+     * Returns the ownership epoch, which is the position of this store's Owner record. Edges use it to drop records
+     * from earlier owners of the partition.
      */
     long owner() {
         return owner;
+    }
+
+    long ownerOffset() {
+        return OwnerEpochs.offsetOf(owner);
     }
 
     /** Returns whether another task has written an Owner record to the partition after this store was loaded. */
@@ -89,13 +94,13 @@ final class FilterStore implements StateStore {
      * @param who the id of the store that wrote the record
      */
     void onOwnerRecord(String who, long offset) {
-        if (offset > owner && !who.equals(identity) && !fenced) {
+        if (offset > ownerOffset() && !who.equals(identity) && !fenced) {
             fenced = true;
             metrics.fenced();
             LOG.warn(
                     "Partition {}: owner {} is fenced by owner {} ({}) and reports nothing as applied until it reloads",
                     partition,
-                    owner,
+                    ownerOffset(),
                     offset,
                     who);
         }

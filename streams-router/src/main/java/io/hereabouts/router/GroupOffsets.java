@@ -49,6 +49,13 @@ final class GroupOffsets {
             if (begin == null || end == null) {
                 throw new IllegalStateException("Kafka returned no offsets for " + partition);
             }
+            if (at != null
+                    && at.offset() > end.offset()
+                    && at.leaderEpoch().orElse(Integer.MAX_VALUE)
+                            < end.leaderEpoch().orElse(0)) {
+                // The log was truncated. The SkippingConsumer finds the offset at which the new records begin.
+                continue;
+            }
             StartOffset start = StartOffset.decide(
                     at == null ? OptionalLong.empty() : OptionalLong.of(at.offset()), begin.offset(), end.offset());
             if (start.resetTo().isPresent()) {

@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.OwnerEpochs;
 import io.hereabouts.schemas.record.Framing;
 import java.time.Duration;
 import java.util.Deque;
@@ -83,11 +84,20 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
     public long takeOver(int partition, String owner, long from, RecordSink sink) {
         long own = writeOwnerRecord(partition, owner);
         TopicPartition taken = new TopicPartition(topic, partition);
+        if (own < from) {
+            throw new TimeoutException("Kafka has truncated " + taken + " while it was loaded");
+        }
+        AtomicInteger leaderEpoch = new AtomicInteger();
         withConsumerOf(taken, consumer -> {
             consumer.seek(taken, from);
-            return readUntil(own + 1, consumer, taken, sink);
+            return readUntil(own + 1, consumer, taken, record -> {
+                if (record.offset() == own) {
+                    leaderEpoch.set(record.leaderEpoch().orElse(0));
+                }
+                sink.accept(record.key(), record.value(), record.headers());
+            });
         });
-        return own;
+        return OwnerEpochs.of(leaderEpoch.get(), own);
     }
 
     /**
@@ -131,7 +141,11 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
             consumer.seekToBeginning(List.of(partition));
             long begin = consumer.position(partition);
             long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, begin);
-            return readUntil(begin + Math.min(offsets, end - begin), consumer, partition, sink);
+            return readUntil(
+                    begin + Math.min(offsets, end - begin),
+                    consumer,
+                    partition,
+                    record -> sink.accept(record.key(), record.value(), record.headers()));
         });
     }
 
@@ -139,7 +153,11 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
      * Reads from the consumer's position until at least the offset {@code end} is reached. Returns the offset at which
      * to continue.
      */
-    private long readUntil(long end, Consumer<byte[], byte[]> consumer, TopicPartition partition, RecordSink sink) {
+    private long readUntil(
+            long end,
+            Consumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {
         long position = consumer.position(partition);
         long progressed = System.nanoTime();
         while (position < end) {
@@ -147,9 +165,7 @@ final class KafkaFilterLoader implements FilterLoader, AutoCloseable {
             if (closing) {
                 throw new TimeoutException("Load of " + partition + " aborted: the router is closing");
             }
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                sink.accept(record.key(), record.value(), record.headers());
-            }
+            consumer.poll(POLL).forEach(each);
             long reached = consumer.position(partition);
             if (reached > position) {
                 position = reached;

@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.truncation.LossReporter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -29,6 +30,7 @@ final class PausingClientSupplier implements KafkaClientSupplier {
 
     private final String topic;
     private final LongConsumer lost;
+    private final LossReporter reporter;
     private final FilterLoads loads;
     private volatile boolean paused;
 
@@ -40,11 +42,12 @@ final class PausingClientSupplier implements KafkaClientSupplier {
      * @param lost receives the number of publications that Kafka deleted before they were read
      * @param loads is notified when partitions are assigned or revoked
      */
-    PausingClientSupplier(String topic, boolean paused, LongConsumer lost, FilterLoads loads) {
+    PausingClientSupplier(String topic, boolean paused, LongConsumer lost, LossReporter reporter, FilterLoads loads) {
         this.loads = loads;
         this.topic = topic;
         this.paused = paused;
         this.lost = lost;
+        this.reporter = reporter;
     }
 
     /**
@@ -90,7 +93,7 @@ final class PausingClientSupplier implements KafkaClientSupplier {
     private class MainConsumer extends SkippingConsumer {
 
         MainConsumer(Map<String, Object> config) {
-            super(config, topic, lost);
+            super(config, topic, lost, reporter);
         }
 
         @Override

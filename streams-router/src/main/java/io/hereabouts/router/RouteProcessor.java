@@ -217,6 +217,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 generation.number(),
                 source.partition(),
                 store.owner(),
+                LeaderEpochHeader.read(publication.headers()),
                 source.offset(),
                 matches.handles(index),
                 matches.handleCount(index),

@@ -5,6 +5,7 @@ import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.StreamThreadStalls;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.StallDetector;
+import io.hereabouts.runtime.truncation.LossReporter;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -43,6 +44,7 @@ public final class Router implements PerGeneration.Part {
     private final KafkaEdgeTopics edges;
     private final KafkaInterestFeed feed;
     private final FilterLoads loads;
+    private final LossReporter reporter;
     private final PausingClientSupplier publications;
     private final GroupHealth group;
     private final KafkaStreams streams;
@@ -70,7 +72,9 @@ public final class Router implements PerGeneration.Part {
         }
         this.kafkaLoader = new KafkaFilterLoader(config, metrics);
         this.loads = new FilterLoads(decorator.decorate(kafkaLoader), feed, edges, metrics);
-        this.publications = new PausingClientSupplier(config.topics().publications(), paused, this::onLoss, loads);
+        this.reporter = new LossReporter(config.kafka(), config.topics());
+        this.publications =
+                new PausingClientSupplier(config.topics().publications(), paused, this::onLoss, reporter, loads);
         this.group = new GroupHealth(config);
         Properties settings = StreamsSettings.of(config);
         OversizedRecordHandler.addTo(settings, config, metrics);
@@ -280,6 +284,7 @@ public final class Router implements PerGeneration.Part {
         metrics.unregisterLag(lag);
         metrics.closed(feed.interests());
         loads.close();
+        reporter.close();
         feed.close();
         group.close();
         edges.close();

@@ -1,13 +1,18 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.truncation.LossReporter;
+import io.hereabouts.runtime.truncation.Truncation;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
@@ -19,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A Kafka consumer that skips to the oldest available publication if retention has deleted unread publications, and
- * reports how many were lost. Confined to one stream thread.
+ * reports how many were lost. After a log truncation, it goes back to the offset at which the new records begin.
+ * Confined to one stream thread.
  *
  * <p>The offset reset policy of Kafka Streams is not used, because it would not count the loss. It would also leave the
  * committed offset unchanged until the next publication arrives, and edges wait for that offset as their routing
@@ -32,6 +38,10 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
 
     private final String publications;
     private final LongConsumer lost;
+    private final LossReporter reporter;
+
+    /** The partitions from which this consumer has returned records. */
+    private final Set<TopicPartition> consumed = new HashSet<>();
 
     /**
      * Creates the consumer.
@@ -40,16 +50,22 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
      *     {@link #poll} throws the {@link OffsetOutOfRangeException}.
      * @param lost receives the number of skipped publications
      */
-    SkippingConsumer(Map<String, Object> config, String publications, LongConsumer lost) {
+    SkippingConsumer(Map<String, Object> config, String publications, LongConsumer lost, LossReporter reporter) {
         super(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         this.publications = publications;
         this.lost = lost;
+        this.reporter = reporter;
     }
 
     @Override
     public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
         try {
-            return super.poll(timeout);
+            ConsumerRecords<byte[], byte[]> records = super.poll(timeout);
+            consumed.addAll(records.partitions());
+            records.records(publications).forEach(LeaderEpochHeader::addTo);
+            return records;
+        } catch (LogTruncationException truncated) {
+            return rewind(truncated);
         } catch (OffsetOutOfRangeException gap) {
             if (!gap.partitions().stream()
                     .allMatch(partition -> partition.topic().equals(publications))) {
@@ -66,6 +82,26 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
     @Override
     public void close(CloseOptions options) {
         super.close(options.withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+    }
+
+    private ConsumerRecords<byte[], byte[]> rewind(LogTruncationException truncated) {
+        reporter.truncated(Truncation.of(truncated));
+        if (truncated.partitions().stream()
+                .anyMatch(each -> !each.topic().equals(publications) && consumed.contains(each))) {
+            // The router must stop, because its index contains filters that Kafka no longer has.
+            throw truncated;
+        }
+        Map<TopicPartition, OffsetAndMetadata> offsets = truncated.divergentOffsets();
+        if (offsets.isEmpty()) {
+            return skip(truncated.offsetOutOfRangePartitions());
+        }
+        offsets.forEach(this::seek);
+        // If this commit fails, the next owner of a partition finds the truncation again.
+        commitAsync(offsets, (committed, failure) -> {});
+        // Kafka Streams pauses the partitions of a task that is still loading, and accepts no offsets for them.
+        Map<TopicPartition, OffsetAndMetadata> ofRunningTasks = new HashMap<>(offsets);
+        ofRunningTasks.keySet().removeAll(paused());
+        return new ConsumerRecords<>(Map.of(), ofRunningTasks);
     }
 
     private ConsumerRecords<byte[], byte[]> skip(Map<TopicPartition, Long> positions) {
@@ -93,6 +129,7 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
             lost.accept(deleted);
             seek(partition, to);
         });
+        reporter.deletedBeforeRouting();
         // Without the new offsets in the result, Kafka Streams would commit the old position again.
         return new ConsumerRecords<>(Map.of(), oldest);
     }

@@ -71,6 +71,9 @@ final class Doctor {
             TransactionsCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
             checkDisks();
         }
+        if (!failedBecauseOf.containsKey("topics")) {
+            TruncationCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
+        }
         // An edge without heartbeats is only a warning, because the clients of other edges are not affected.
         warn("leases", this::leases, "topics");
         if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {

@@ -18,6 +18,7 @@ import io.hereabouts.runtime.registry.SchemaRegistry;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.runtime.truncation.TruncationWatch;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -66,8 +67,9 @@ final class Services {
         return world;
     }
 
-    /** Starts a resolver without waiting for it; {@link #awaitReady} waits. */
+    /** Starts a resolver and a {@link TruncationWatch} without waiting for them; {@link #awaitReady} waits. */
     Resolver resolver(WorldSource world, MeterRegistry metrics) throws InterruptedException {
+        started.add(TruncationWatch.start(wiring.kafka(), wiring.topics()));
         Resolver resolver = started.add(world.launchResolver(wiring.resolver(), metrics));
         health.watch("resolver", resolver);
         return resolver;

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,14 +166,20 @@ final class CatchUp {
         sessions.catchingUp(outbox.client, false);
     }
 
-    /** Resets all sessions that read this edge's deliveries to offset 0, after that Kafka topic was recreated. */
-    void rewind() {
+    /** Moves the sessions that read this edge's deliveries back to the offset from which Kafka has lost the log. */
+    void rewind(long offset) {
+        resumeAt.replaceAll((outbox, at) -> Math.min(at, offset));
         Scan scan = scans.get(edge);
-        if (scan != null && !scan.cohorts.isEmpty()) {
-            Cohort all = scan.moveTo(Long.MAX_VALUE, new Cohort(0));
-            all.offset = 0;
-            scan.cohorts.put(0L, all);
+        if (scan != null && scan.cohorts.ceilingKey(offset) != null) {
+            Cohort beyond = scan.moveTo(Long.MAX_VALUE, new Cohort(offset));
+            beyond.offset = offset;
+            scan.cohorts.put(offset, beyond);
         }
+    }
+
+    /** Makes the sessions read the report of a possible loss from the log, because {@link #recent} cannot hold it. */
+    void possibleLoss() {
+        recent = null;
     }
 
     /**
@@ -319,6 +327,15 @@ final class CatchUp {
             cohort.offset = batch.from();
             cohort.routers = new AppliedPositions();
         }
+        for (ConsumerRecord<byte[], byte[]> record : batch.records()) {
+            if (Keys.isPossibleLoss(record)) {
+                cohort.members.forEach(Outbox::countPossibleLoss);
+                scan.cohorts
+                        .subMap(batch.from(), true, record.offset(), true)
+                        .values()
+                        .forEach(later -> later.members.forEach(Outbox::countPossibleLoss));
+            }
+        }
         List<Routed> deliveries = new ArrayList<>();
         batch.records().forEach(record -> Routed.reread(logs.of(of), record, subscriptions.table()::hasAny)
                 .ifPresent(deliveries::add));
@@ -341,6 +358,7 @@ final class CatchUp {
                 offer(routed, cohort.members, detects);
             }
         }
+
         cohort = scan.moveTo(next, cohort);
         scan.cohorts.put(cohort.offset, cohort);
         cohort.cuts.takeDue(cohort.offset, this::passCut);

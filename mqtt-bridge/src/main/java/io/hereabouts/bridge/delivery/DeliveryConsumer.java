@@ -9,8 +9,12 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.truncation.LossReporter;
+import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Receipt;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
@@ -24,9 +28,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +57,12 @@ public final class DeliveryConsumer {
      */
     private static final int BATCH_BYTES = 256 << 10;
 
+    /** A record that reports a {@linkplain Keys#possibleLoss possible loss}. */
+    private record PossibleLoss(long offset) {}
+
     private final EdgeLifecycle lifecycle;
+    private final TopicCatalogue topics;
+    private final LossReporter reporter;
     private final EdgeLoop loop;
     private final EventLoopBarrier eventLoops;
     private final EdgeMetrics metrics;
@@ -58,6 +72,12 @@ public final class DeliveryConsumer {
     private final DeliveryDispatcher.Start start;
     private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
     private long submitted;
+
+    /** The leader epoch of the last record that was read. */
+    private int leaderEpoch;
+
+    /** A log truncation before the consumer's position, which the dispatcher has yet to learn of. */
+    private Optional<Truncation> truncation = Optional.empty();
 
     /**
      * Creates the consumer, and seeks to the checkpoint. Without a checkpoint it seeks to the end, because no session
@@ -72,13 +92,17 @@ public final class DeliveryConsumer {
             EdgeLoop loop,
             EventLoopBarrier eventLoops,
             EdgeMetrics metrics,
+            Admin admin,
             Optional<LogPosition> checkpoint,
-            Consumer<Receipt> receipts) {
+            Consumer<Receipt> receipts)
+            throws InterruptedException {
         EdgeId edge = config.edge();
         Map<String, Object> settings = TopicReader.longPolling(config.kafka().consumer(config.clientId("deliveries")));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
         this.lifecycle = lifecycle;
+        this.topics = config.topics();
+        this.reporter = lifecycle.own(new LossReporter(config.kafka(), topics));
         this.loop = loop;
         this.eventLoops = eventLoops;
         this.metrics = metrics;
@@ -91,9 +115,28 @@ public final class DeliveryConsumer {
         LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end, new Watermarks()));
         this.start = new DeliveryDispatcher.Start(position, position.offset() > end ? 0 : end);
         this.submitted = position.offset();
-        reader.consumer().seek(partition, submitted);
+        this.leaderEpoch = position.leaderEpoch();
+        int currentEpoch = currentLeaderEpoch(admin);
+        if (leaderEpoch != LogPosition.UNKNOWN_EPOCH && leaderEpoch < currentEpoch) {
+            truncation = Truncation.find(reader.consumer(), partition, leaderEpoch, submitted);
+        }
+        // With the leader epoch, the consumer notices a later truncation even if it has read no record by then.
+        Optional<Integer> validatedIn = submitted <= end ? Optional.of(currentEpoch) : Optional.empty();
+        reader.consumer().seek(partition, new OffsetAndMetadata(submitted, validatedIn, ""));
         metrics.gauge(
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
+    }
+
+    private int currentLeaderEpoch(Admin admin) throws InterruptedException {
+        try {
+            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .leaderEpoch()
+                    .orElse(LogPosition.UNKNOWN_EPOCH);
+        } catch (ExecutionException e) {
+            throw new KafkaException("Failed to fetch the leader epoch of " + partition + ": " + e.getCause(), e);
+        }
     }
 
     public DeliveryDispatcher.Start start() {
@@ -112,6 +155,13 @@ public final class DeliveryConsumer {
 
     private void poll(DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity)
             throws InterruptedException {
+        if (truncation.isPresent()) {
+            Truncation lost = truncation.get();
+            truncation = Optional.empty();
+            reporter.truncated(List.of(lost));
+            reader.consumer().seek(partition, lost.from());
+            submit(lost.from(), 0, capacity, () -> dispatcher.gap(lost.from()));
+        }
         try {
             List<Object> batch = new ArrayList<>();
             int bytes = 0;
@@ -119,11 +169,17 @@ public final class DeliveryConsumer {
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 if (bytes >= BATCH_BYTES) {
                     List<Object> full = List.copyOf(batch);
-                    submit(record.offset(), bytes, capacity, () -> process(full, record.offset(), dispatcher, control));
+                    int epoch = leaderEpoch;
+                    submit(
+                            record.offset(),
+                            bytes,
+                            capacity,
+                            () -> process(full, record.offset(), epoch, dispatcher, control));
                     batch.clear();
                     bytes = 0;
                 }
                 decode(record, batch);
+                leaderEpoch = record.leaderEpoch().orElse(LogPosition.UNKNOWN_EPOCH);
                 bytes += record.serializedValueSize();
             }
             // Asking for the position can time out after a change of the leader, which would lose the batch.
@@ -131,9 +187,15 @@ public final class DeliveryConsumer {
                     ? reader.consumer().position(partition)
                     : records.get(records.size() - 1).offset() + 1;
             if (next != submitted) {
-                submit(next, bytes, capacity, () -> process(batch, next, dispatcher, control));
+                int epoch = leaderEpoch;
+                submit(next, bytes, capacity, () -> process(batch, next, epoch, dispatcher, control));
             }
         } catch (OffsetOutOfRangeException e) {
+            if (e instanceof LogTruncationException truncated
+                    && !truncated.divergentOffsets().isEmpty()) {
+                truncation = Truncation.of(truncated).stream().findFirst();
+                return;
+            }
             LOG.warn("Deliveries were lost: {}", e.getMessage());
             reader.seekToBeginning(List.of(partition));
             long first = reader.consumer().position(partition);
@@ -164,6 +226,8 @@ public final class DeliveryConsumer {
                         value instanceof Delivery delivery
                                 ? Routed.of(partition, record, delivery)
                                 : ControlRecords.Decoded.of(value));
+            } else if (Keys.isPossibleLoss(record)) {
+                batch.add(new PossibleLoss(record.offset()));
             } else {
                 Receipt.of(record.headers()).ifPresent(batch::add);
             }
@@ -173,13 +237,20 @@ public final class DeliveryConsumer {
         }
     }
 
-    private void process(List<Object> batch, long next, DeliveryDispatcher dispatcher, ControlRecords control) {
+    private void process(
+            List<Object> batch, long next, int epoch, DeliveryDispatcher dispatcher, ControlRecords control) {
         long now = loop.now();
         boolean hadControlRecords = false;
         for (Object record : batch) {
             try {
                 if (record instanceof Routed routed) {
+                    dispatcher
+                            .truncationBefore(routed.delivery(), topics)
+                            .map(List::of)
+                            .ifPresent(reporter::truncated);
                     dispatcher.dispatch(routed, now);
+                } else if (record instanceof PossibleLoss loss) {
+                    dispatcher.possibleLoss(loss.offset());
                 } else if (record instanceof Receipt receipt) {
                     receipts.accept(receipt);
                 } else {
@@ -191,7 +262,7 @@ public final class DeliveryConsumer {
                 LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
             }
         }
-        dispatcher.dispatchedUpTo(next);
+        dispatcher.dispatchedUpTo(next, epoch);
         control.endBatch(hadControlRecords);
     }
 }

@@ -7,10 +7,13 @@ import io.hereabouts.bridge.subscription.Activations;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,10 @@ public final class DeliveryDispatcher {
     private final CatchUp catchUp;
     private final Watermarks watermarks;
     private long startOffset;
+
+    /** The end of the log in Kafka until the first batch has been dispatched. No valid cursor lies beyond it. */
+    private long highestRestorable;
+
     private volatile LogPosition position;
 
     public DeliveryDispatcher(
@@ -66,6 +73,9 @@ public final class DeliveryDispatcher {
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
         this.position = start.position();
+        this.highestRestorable = position.leaderEpoch() == LogPosition.UNKNOWN_EPOCH
+                ? Long.MAX_VALUE
+                : Math.max(startOffset, position.offset());
     }
 
     /** Returns the position before which all deliveries have been dispatched. Thread-safe. */
@@ -165,25 +175,41 @@ public final class DeliveryDispatcher {
 
     /** Ends a batch: advances {@link #position} to the offset, and sends the packets that the batch has produced. */
     public void dispatchedUpTo(long offset) {
-        position = new LogPosition(position.edge(), offset, watermarks.copy());
+        dispatchedUpTo(offset, LogPosition.UNKNOWN_EPOCH);
+    }
+
+    void dispatchedUpTo(long offset, int leaderEpoch) {
+        highestRestorable = Long.MAX_VALUE;
+        position = new LogPosition(position.edge(), offset, leaderEpoch, watermarks.copy());
         outboxes.flush();
     }
 
     /**
      * Continues at {@code offset} after Kafka has deleted deliveries that the edge had not read, and reports a loss to
-     * the affected sessions. An offset below the current position means that the Kafka topic was recreated.
+     * the affected sessions. An offset below the current position means that the log was truncated or recreated.
      */
     void gap(long offset) {
         metrics.dropped(DropReason.RETENTION, 1);
-        boolean wasRecreated = offset < position.offset();
-        outboxes.reportGap(outbox -> (wasRecreated || outbox.progress.offset < offset)
+        boolean isRewind = offset < position.offset();
+        outboxes.reportGap(outbox -> (isRewind || outbox.progress.offset < offset)
                 && subscriptions.table().countOf(outbox.client) > 0);
-        if (wasRecreated) {
-            startOffset = 0;
-            outboxes.rewind(position.edge());
-            catchUp.rewind();
+        if (isRewind) {
+            startOffset = Math.min(startOffset, offset);
+            outboxes.rewind(position.edge(), offset);
+            catchUp.rewind(offset);
         }
         dispatchedUpTo(offset);
+    }
+
+    /** Tells the sessions that Kafka has lost records, as the record at this offset of the deliveries reports. */
+    void possibleLoss(long offset) {
+        metrics.dropped(DropReason.LOST_IN_KAFKA, 1);
+        outboxes.reportGap(outbox -> outbox.progress.offset <= offset);
+        catchUp.possibleLoss();
+    }
+
+    Optional<Truncation> truncationBefore(Delivery delivery, TopicCatalogue topics) {
+        return watermarks.truncationBefore(delivery, topics);
     }
 
     /** Starts reading the missed deliveries of restored sessions. Must be called periodically. */
@@ -225,6 +251,11 @@ public final class DeliveryDispatcher {
      * subscriptions must be restored first.
      */
     public void resume(Outbox outbox) {
+        if (outbox.progress.edge.equals(position.edge()) && outbox.progress.offset > highestRestorable) {
+            // A cursor can be newer than the checkpoint, so a log truncation may concern only the cursor.
+            outbox.progress.offset = position.offset();
+            outbox.countPossibleLoss();
+        }
         outboxes.add(outbox);
         catchUp.add(outbox);
     }

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -139,7 +140,15 @@ public final class KafkaDeliveryLog implements DeliveryLog {
             currentSince = loop.now();
         }
         Read read = current;
-        Batch batch = read == null ? null : attempt(read.log(), read.offset());
+        Batch batch;
+        try {
+            batch = read == null ? null : attempt(read.log(), read.offset());
+        } catch (LogTruncationException e) {
+            // The truncation concerns the position of an earlier read. The next attempt seeks again.
+            reader.consumer().assign(List.of());
+            ends.clear();
+            return;
+        }
         if (read != null && batch != null) {
             current = null;
             loop.execute(() -> read.result().complete(batch));
@@ -172,6 +181,8 @@ public final class KafkaDeliveryLog implements DeliveryLog {
                 return null;
             }
             return new Batch(offset, next, records);
+        } catch (LogTruncationException e) {
+            throw e;
         } catch (OffsetOutOfRangeException e) {
             ends.remove(log);
             reader.seekToBeginning(List.of(log));

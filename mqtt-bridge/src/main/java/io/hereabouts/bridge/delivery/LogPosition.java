@@ -7,9 +7,17 @@ import io.hereabouts.schemas.avro.EdgeCheckpoint;
  * A position in the deliveries of an edge.
  *
  * @param offset the offset of the next record
+ * @param leaderEpoch the leader epoch of the record before that offset, or {@link #UNKNOWN_EPOCH}
  * @param watermarks the deduplication state at that offset; must not be changed
  */
-public record LogPosition(EdgeId edge, long offset, Watermarks watermarks) {
+public record LogPosition(EdgeId edge, long offset, int leaderEpoch, Watermarks watermarks) {
+
+    static final int UNKNOWN_EPOCH = -1;
+
+    /** Creates a position whose leader epoch is unknown. */
+    public LogPosition(EdgeId edge, long offset, Watermarks watermarks) {
+        this(edge, offset, UNKNOWN_EPOCH, watermarks);
+    }
 
     /**
      * Returns the position in a checkpoint up to which the edge's clients have acknowledged every copy. This position
@@ -22,6 +30,10 @@ public record LogPosition(EdgeId edge, long offset, Watermarks watermarks) {
 
     /** Returns the position in a checkpoint at which the edge's consumer resumes after a restart. */
     public static LogPosition read(EdgeId edge, EdgeCheckpoint checkpoint) {
-        return new LogPosition(edge, checkpoint.getRead(), Watermarks.of(checkpoint.getReadWatermarks()));
+        return new LogPosition(
+                edge,
+                checkpoint.getRead(),
+                checkpoint.getReadLeaderEpoch(),
+                Watermarks.of(checkpoint.getReadWatermarks()));
     }
 }

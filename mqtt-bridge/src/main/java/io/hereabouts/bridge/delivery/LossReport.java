@@ -19,6 +19,10 @@ final class LossReport {
         return lost;
     }
 
+    boolean hasUnreported() {
+        return lost > inFlight;
+    }
+
     void add(long count) {
         lost += count;
     }

@@ -63,6 +63,8 @@ public final class Outbox {
     /** True if the next call of {@link Outboxes#takeActiveClients} will return this client. */
     boolean watched;
 
+    private Runnable onPossibleLoss = () -> {};
+
     /**
      * True if the session treats QoS 0 publications as QoS 1. The choice of the last connection also applies while the
      * client is offline.
@@ -300,6 +302,17 @@ public final class Outbox {
     public void countLosses(int count) {
         losses.add(count);
         markChanged();
+    }
+
+    /** Makes the next PUBLISH report at least one lost message, because Kafka has lost an unknown number of records. */
+    void countPossibleLoss() {
+        countLosses(losses.hasUnreported() ? 0 : 1);
+        onPossibleLoss.run();
+    }
+
+    /** Sets a task that runs whenever Kafka has lost records, which may include the newest state of the session. */
+    public void onPossibleLoss(Runnable task) {
+        onPossibleLoss = task;
     }
 
     /**

@@ -177,23 +177,24 @@ public final class Outboxes {
         outbox.offer(new Copy(kept, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
     }
 
-    /** Resets the outboxes that follow the edge's deliveries to offset 0, after that Kafka topic was recreated. */
-    void rewind(EdgeId edge) {
-        byClient.values().forEach(this::watch);
-        byClient.values().stream()
-                .filter(outbox -> outbox.progress.edge.equals(edge))
-                .forEach(outbox -> outbox.progress.offset = 0);
+    /** Moves the outboxes that follow the edge's deliveries back to the offset from which Kafka has lost the log. */
+    void rewind(EdgeId edge, long offset) {
+        for (Outbox outbox : byClient.values()) {
+            if (outbox.progress.edge.equals(edge)) {
+                outbox.progress.offset = Math.min(outbox.progress.offset, offset);
+                outbox.markChanged();
+            }
+        }
     }
 
     /**
-     * Counts one lost message for each affected session, after Kafka has deleted deliveries that the edge had not read.
-     * The true number is unknown. Sessions that are catching up are skipped, because {@link CatchUp} detects their
-     * gaps.
+     * Reports to each affected session that Kafka has deleted or lost records. Sessions that are catching up are skipped,
+     * because {@link CatchUp} detects their gaps.
      */
     void reportGap(Predicate<Outbox> isAffected) {
         byClient.values().stream()
                 .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
-                .forEach(outbox -> outbox.countLosses(1));
+                .forEach(Outbox::countPossibleLoss);
     }
 
     void flushLater(PacketWriter writer) {

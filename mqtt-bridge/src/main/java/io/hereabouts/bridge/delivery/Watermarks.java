@@ -1,18 +1,26 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The state for deduplicating deliveries: the highest offset seen for each partition of {@code publications}.
  *
  * <p>One offset for each partition is enough, because a router sends the deliveries of a partition in the order of
  * their offsets, and after a failover only repeats them from an earlier offset. These offsets are the same in the
- * deliveries of all edges, so a session can take its watermarks to another edge. Not thread-safe.
+ * deliveries of all edges, so a session can take its watermarks to another edge.
+ *
+ * <p>After a log truncation, Kafka uses offsets again, but in a higher leader epoch. Deliveries are therefore compared
+ * by their leader epoch first. Not thread-safe.
  */
 public final class Watermarks {
 
@@ -24,6 +32,7 @@ public final class Watermarks {
      */
     private long[] sources = {};
 
+    private long[] leaderEpochs = {};
     private long[] offsets = {};
 
     /** Creates watermarks from the result of {@link #toList}. */
@@ -31,69 +40,107 @@ public final class Watermarks {
         Watermarks watermarks = new Watermarks();
         for (int i = 0; i + FIELDS <= triples.size(); i += FIELDS) {
             watermarks.advance(
-                    source(triples.get(i).intValue(), triples.get(i + 1).intValue()), triples.get(i + 2));
+                    source(triples.get(i).intValue(), triples.get(i + 1).intValue()),
+                    triples.get(i + 1) >> Integer.SIZE,
+                    triples.get(i + 2));
         }
         return watermarks;
     }
 
     /** Returns whether the publication at this offset, or a later one in the same partition, has been seen. */
     public boolean covers(int generation, int partition, long offset) {
-        return covers(source(generation, partition), offset);
+        int at = Arrays.binarySearch(sources, source(generation, partition));
+        return at >= 0 && offset <= offsets[at];
     }
 
     public boolean covers(Delivery delivery) {
-        return covers(delivery.getGeneration(), delivery.getPartition(), delivery.getOffset());
+        int at = Arrays.binarySearch(sources, source(delivery.getGeneration(), delivery.getPartition()));
+        return at >= 0 && !isNew(at, delivery.getLeaderEpoch(), delivery.getOffset());
     }
 
-    private boolean covers(long source, long offset) {
-        int at = Arrays.binarySearch(sources, source);
-        return at >= 0 && offset <= offsets[at];
+    private boolean isNew(int at, long leaderEpoch, long offset) {
+        return leaderEpoch == leaderEpochs[at] ? offset > offsets[at] : leaderEpoch > leaderEpochs[at];
+    }
+
+    /** Returns the log truncation that a delivery reveals, if the delivery is new although its offset has been seen. */
+    Optional<Truncation> truncationBefore(Delivery delivery, TopicCatalogue topics) {
+        int at = Arrays.binarySearch(sources, source(delivery.getGeneration(), delivery.getPartition()));
+        if (at < 0 || delivery.getLeaderEpoch() <= leaderEpochs[at] || delivery.getOffset() > offsets[at]) {
+            return Optional.empty();
+        }
+        String topic = topics.at(new Generation(delivery.getGeneration(), topics.partitions()))
+                .publications();
+        return Optional.of(new Truncation(
+                new TopicPartition(topic, delivery.getPartition()),
+                (int) leaderEpochs[at],
+                delivery.getOffset(),
+                offsets[at] + 1));
     }
 
     /**
      * Marks the delivery's publication as seen. Returns false if it had been seen before, which makes it a duplicate.
      */
     public boolean advance(Delivery delivery) {
-        return advance(source(delivery.getGeneration(), delivery.getPartition()), delivery.getOffset());
+        return advance(
+                source(delivery.getGeneration(), delivery.getPartition()),
+                delivery.getLeaderEpoch(),
+                delivery.getOffset());
     }
 
     /** Marks the publication at this position, and all earlier ones in its partition, as seen. */
     public void advance(SourcePosition position) {
-        advance(source(position.generation(), position.partition()), position.offset());
+        advance(source(position.generation(), position.partition()), /* leaderEpoch= */ 0, position.offset());
     }
 
-    private boolean advance(long source, long offset) {
+    /** Marks the publication at this position, and all later ones in its partition, as not seen. */
+    public void truncate(SourcePosition from) {
+        int at = Arrays.binarySearch(sources, source(from.generation(), from.partition()));
+        if (at >= 0) {
+            offsets[at] = Math.min(offsets[at], from.offset() - 1);
+        }
+    }
+
+    private boolean advance(long source, long leaderEpoch, long offset) {
         int at = Arrays.binarySearch(sources, source);
         if (at < 0) {
             sources = inserted(sources, ~at, source);
+            leaderEpochs = inserted(leaderEpochs, ~at, leaderEpoch);
             offsets = inserted(offsets, ~at, offset);
             return true;
         }
-        boolean isNew = offset > offsets[at];
-        offsets[at] = Math.max(offset, offsets[at]);
-        return isNew;
+        if (!isNew(at, leaderEpoch, offset)) {
+            return false;
+        }
+        leaderEpochs[at] = leaderEpoch;
+        offsets[at] = offset;
+        return true;
     }
 
     public Watermarks copy() {
         return merged(this);
     }
 
-    /** Returns new watermarks that have, for each partition, the higher offset of this object and {@code other}. */
+    /** Returns new watermarks that have, for each partition, the later position of this object and {@code other}. */
     Watermarks merged(Watermarks other) {
         Watermarks merged = new Watermarks();
         merged.sources = sources.clone();
+        merged.leaderEpochs = leaderEpochs.clone();
         merged.offsets = offsets.clone();
         for (int i = 0; i < other.sources.length; i++) {
-            merged.advance(other.sources[i], other.offsets[i]);
+            merged.advance(other.sources[i], other.leaderEpochs[i], other.offsets[i]);
         }
         return merged;
     }
 
-    /** Returns the watermarks as a flat list of triples: generation, partition and offset. */
+    /**
+     * Returns the watermarks as a flat list of triples: generation, partition and offset. The upper 32 bits of the
+     * partition hold the leader epoch.
+     */
     public List<Long> toList() {
         List<Long> triples = new ArrayList<>(FIELDS * sources.length);
         for (int i = 0; i < sources.length; i++) {
-            Collections.addAll(triples, sources[i] >> Integer.SIZE, (long) (int) sources[i], offsets[i]);
+            long partition = (leaderEpochs[i] << Integer.SIZE) | Integer.toUnsignedLong((int) sources[i]);
+            Collections.addAll(triples, sources[i] >> Integer.SIZE, partition, offsets[i]);
         }
         return triples;
     }

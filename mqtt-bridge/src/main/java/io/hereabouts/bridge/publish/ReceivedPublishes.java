@@ -41,6 +41,7 @@ public final class ReceivedPublishes {
         CompletableFuture<Void> written;
 
         boolean isBeingLookedUp;
+        boolean isRestored;
 
         Entry(String publicationId, String key, long notBefore, @Nullable CompletableFuture<Void> written) {
             this.publicationId = publicationId;
@@ -85,6 +86,15 @@ public final class ReceivedPublishes {
                 each.getPacketId(),
                 new Entry(
                         each.getPublicationId(), each.getKey(), each.getNotBefore(), each.getWritten() ? DONE : null)));
+        byPacketId.values().forEach(entry -> entry.isRestored = true);
+    }
+
+    /**
+     * Frees the packet ids that were restored from Kafka, after Kafka has lost records. The client may have released such
+     * an id long ago, so that its next message with that id would be acknowledged as a duplicate and never published.
+     */
+    public synchronized void forgetRestored() {
+        byPacketId.values().removeIf(entry -> entry.isRestored);
     }
 
     /** Returns whether any publication is in doubt, so that a resent PUBLISH could not be answered correctly. */

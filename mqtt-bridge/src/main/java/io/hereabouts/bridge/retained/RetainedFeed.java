@@ -6,10 +6,12 @@ import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -80,6 +83,9 @@ final class RetainedFeed {
      * memory.
      */
     private final Map<Subscription.Key, RetainedRequest> deferred = new LinkedHashMap<>();
+
+    /** The retained messages whose publications Kafka has lost, so that no router will ever reach them. */
+    private final Set<Retained> truncated = Collections.newSetFromMap(new WeakHashMap<>());
 
     private long searches;
 
@@ -204,6 +210,35 @@ final class RetainedFeed {
      */
     public void cleared(RetainedKey key, RetainedVersion clear) {
         waiting.remove(key, retained -> retained.version().compare(clear, key) < 0);
+    }
+
+    /** Discards all waiting candidates with this topic name and entity. */
+    void forgotten(RetainedKey key) {
+        waiting.remove(key, retained -> true);
+    }
+
+    /** Returns whether any message from this partition of {@code publications} has been retained. */
+    boolean hasSeen(int generation, int partition) {
+        return published.covers(generation, partition, 0);
+    }
+
+    /**
+     * Handles the end of a partition of {@code publications}, which was fetched after the last call of {@link #changed}.
+     * A retained message lies beyond that end only after a log truncation. New publications then get the same offsets,
+     * so a subscription must not skip these offsets as older than its retained messages.
+     */
+    void endsAt(SourcePosition end) {
+        if (published.covers(end.generation(), end.partition(), end.offset())) {
+            published.truncate(end);
+            table.stream()
+                    .filter(each -> each.position().isInPartitionOf(end)
+                            && !each.position().isBefore(end))
+                    .forEach(truncated::add);
+        }
+    }
+
+    boolean isTruncated(Retained retained) {
+        return truncated.contains(retained);
     }
 
     /**

@@ -56,6 +56,7 @@ final class RetainedLog {
         RetainedVersion version = RetainedVersion.of(record);
         boolean isUnknown = version.position().equals(SourcePosition.UNKNOWN);
         if (record.value() == null && isUnknown) {
+            feed.forgotten(key);
             table.forget(key);
             return Change.APPLIED;
         }

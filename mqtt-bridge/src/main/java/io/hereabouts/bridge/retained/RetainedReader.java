@@ -11,8 +11,11 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows the Kafka topic {@code retained} on its own thread, and searches the retained messages for new subscriptions.
@@ -40,6 +45,8 @@ import org.apache.kafka.common.TopicPartition;
  * topic {@code filters}. {@link RetainedLookups} decides when a search may run.
  */
 final class RetainedReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedReader.class);
 
     /**
      * The longest time that a SUBSCRIBE waits for the search of its retained messages. After this time the subscription
@@ -49,6 +56,7 @@ final class RetainedReader {
 
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
+    private static final int TRUNCATION_CHECK_MILLIS = 1_000;
     private static final long SWEEP_MILLIS = 60_000;
     private static final long RECENT_SLICE_BYTES = 16L << 20;
 
@@ -170,7 +178,7 @@ final class RetainedReader {
      * so each step must leave a state from which the next iteration can continue.
      */
     private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
-        Predicate<Retained> routed = retained -> watermark.isReached(retained.position());
+        Predicate<Retained> routed = retained -> watermark.isReached(retained.position()) || feed.isTruncated(retained);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"
             // and seeks in them. These calls would wait until Kafka answers the pending fetch.
@@ -187,10 +195,40 @@ final class RetainedReader {
         if (feed.isWaiting() && now >= candidatesAt) {
             candidatesAt = now + WAITING.toMillis() / 2;
             watermark.refresh(generations.get());
+            for (SourcePosition end : publicationEnds()) {
+                feed.endsAt(end);
+                watermark.endsAt(end);
+            }
             deliver(feed.due(routed), deliveries);
         }
         nextRecords().forEach(record -> apply(record, deliveries));
         log.rewrite(writer);
+    }
+
+    /**
+     * Fetches the ends of the partitions of {@code publications} from which messages were retained, to recognize the
+     * offsets that a log truncation has removed. A partition without a leader is omitted.
+     */
+    private List<SourcePosition> publicationEnds() throws InterruptedException {
+        Generation generation = generations.get().published();
+        String topic = config.topics().at(generation).publications();
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        for (int partition = 0; partition < generation.partitions(); partition++) {
+            if (feed.hasSeen(generation.number(), partition)) {
+                latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
+            }
+        }
+        List<SourcePosition> positions = new ArrayList<>();
+        var ends = admin.listOffsets(latest, new ListOffsetsOptions().timeoutMs(TRUNCATION_CHECK_MILLIS));
+        for (TopicPartition partition : latest.keySet()) {
+            try {
+                long end = ends.partitionResult(partition).get().offset();
+                positions.add(new SourcePosition(generation.number(), partition.partition(), end));
+            } catch (ExecutionException e) {
+                LOG.debug("Failed to fetch the end offset of {}: {}", partition, e.toString());
+            }
+        }
+        return positions;
     }
 
     private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
@@ -258,6 +296,7 @@ final class RetainedReader {
     private final class Kafka implements RetainedLookups.Source {
         @Override
         public Map<TopicPartition, Long> retainedEnds() throws InterruptedException {
+            publicationEnds().forEach(feed::endsAt);
             return ends(partitions);
         }
 

@@ -5,12 +5,14 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,7 @@ final class RetainedTable {
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
-    private final Map<RetainedKey, RetainedVersion> tombstones = new LinkedHashMap<>();
+    private final Map<RetainedKey, RetainedVersion> tombstones = Collections.synchronizedMap(new LinkedHashMap<>());
     private long tombstoneBytes;
 
     /**
@@ -102,10 +104,17 @@ final class RetainedTable {
         }
     }
 
-    /** Returns the version of the key's message, or of the record that cleared the key; null if there is neither. */
+    /**
+     * Returns the version of the key's message, or of the record that cleared the key; null if there is neither.
+     * Thread-safe.
+     */
     public @Nullable RetainedVersion version(RetainedKey key) {
         Retained retained = all.get(key);
         return retained == null ? tombstones.get(key) : retained.version();
+    }
+
+    Stream<Retained> stream() {
+        return all.values().stream();
     }
 
     public List<Retained> ofEntity(String entity) {

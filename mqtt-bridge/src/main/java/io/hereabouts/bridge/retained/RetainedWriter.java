@@ -61,10 +61,23 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
     public CompletableFuture<Void> write(
             @Nullable String user, int qos, String entity, Publication message, boolean isWill) {
         byte[] publication = Framing.encode(message);
+        var key = new RetainedKey(message.getTopic(), entity);
+        RetainedVersion earlier = table.version(key);
         return publications.write(user, qos, entity, publication, isWill, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
             } else {
+                if (earlier != null
+                        && at.isInPartitionOf(earlier.position())
+                        && !earlier.position().isBefore(at)) {
+                    // Kafka uses offsets again after a log truncation, so the earlier message would seem to be newer.
+                    // A tombstone without a position makes all edges forget that message.
+                    sender.send(record(key, List.of(), null, null, null), (offset, failure) -> {
+                        if (failure != null) {
+                            done.completeExceptionally(failure);
+                        }
+                    });
+                }
                 send(sender, record(user, entity, message, publication, at), done);
             }
         });

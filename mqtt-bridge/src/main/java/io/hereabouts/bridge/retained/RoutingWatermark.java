@@ -2,6 +2,7 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -41,6 +42,7 @@ final class RoutingWatermark {
     private final TopicCatalogue topics;
     private final TopicPartition deliveries;
     private final Supplier<LogPosition> dispatched;
+    private final Map<Source, Long> ends = new HashMap<>();
     private Map<Source, Long> reached = Map.of();
     private Map<Source, Long> committed = Map.of();
     private int committedIn;
@@ -89,6 +91,11 @@ final class RoutingWatermark {
         }
     }
 
+    /** Records the current end of a partition of {@code publications}. */
+    void endsAt(SourcePosition position) {
+        ends.put(new Source(position.generation(), position.partition()), position.offset());
+    }
+
     private void reached() {
         reached = committed;
         reachedGeneration = committedIn;
@@ -119,8 +126,14 @@ final class RoutingWatermark {
         for (Generation generation : generations.all()) {
             if (generation.number() == position.generation()) {
                 int partition = position.partition();
-                return dispatched.get().watermarks().covers(generation.number(), partition, position.offset())
-                        || reached.getOrDefault(new Source(generation.number(), partition), 0L) > position.offset();
+                Source source = new Source(generation.number(), partition);
+                // An offset beyond the end of the partition proves nothing, because it may precede a log truncation.
+                long last = ends.getOrDefault(source, Long.MAX_VALUE);
+                Watermarks seen = dispatched.get().watermarks();
+                long routed = reached.getOrDefault(source, 0L);
+                return (seen.covers(generation.number(), partition, position.offset())
+                                && !seen.covers(generation.number(), partition, last))
+                        || (routed > position.offset() && routed <= last);
             }
         }
         return false;

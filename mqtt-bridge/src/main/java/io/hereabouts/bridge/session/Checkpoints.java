@@ -85,6 +85,7 @@ final class Checkpoints {
                 .setAcknowledged(acknowledged.offset())
                 .setAcknowledgedWatermarks(acknowledged.watermarks().toList())
                 .setRead(read.offset())
+                .setReadLeaderEpoch(read.leaderEpoch())
                 .setReadWatermarks(read.watermarks().toList());
         shared.describe(checkpoint);
         return new SessionLog.Entry(key(), Framing.encode(checkpoint.build()));

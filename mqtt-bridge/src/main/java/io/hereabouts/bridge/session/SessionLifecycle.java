@@ -127,6 +127,9 @@ final class SessionLifecycle {
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
         Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
         Session session = new Session(outbox, new ReceivedPublishes(received, whenStored, peers::kafkaTime), aclDigest);
+        if (!received.isEmpty()) {
+            outbox.onPossibleLoss(session.received::forgetRestored);
+        }
         own.session = session;
         directory.opened(own.client, own.claim.getUser());
         return session;

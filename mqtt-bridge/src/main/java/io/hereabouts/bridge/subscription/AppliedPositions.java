@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
+import io.hereabouts.schemas.kafka.OwnerEpochs;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,8 +10,8 @@ import java.util.Map;
  * generation. An interest is active once these offsets have reached its records.
  *
  * <p>A partition belongs to the router task with the highest ownership epoch, and records from a task with a lower
- * epoch are ignored. The epoch is the offset of the task's owner record in {@code filters}. The task has applied all
- * earlier records, so the epoch also counts as an applied offset. Confined to the edge loop.
+ * epoch are ignored. The epoch is the position of the task's owner record in {@code filters}. The task has applied all
+ * earlier records, so the offset of that record counts as applied. Confined to the edge loop.
  */
 public final class AppliedPositions {
 
@@ -38,8 +39,10 @@ public final class AppliedPositions {
         if (owner < position.owner) {
             return false;
         }
-        position.owner = owner;
-        position.applied = Math.max(position.applied, owner);
+        if (owner > position.owner) {
+            position.owner = owner;
+            position.applied = OwnerEpochs.offsetOf(owner);
+        }
         return true;
     }
 

@@ -54,7 +54,7 @@ class DeliveryDispatcherTest {
                 live.add(isLive);
                 return handles;
             }),
-            new DeliveryDispatcher.Start(new LogPosition(EDGE, 0, new Watermarks()), START));
+            new DeliveryDispatcher.Start(new LogPosition(EDGE, 0, /* leaderEpoch= */ 0, new Watermarks()), START));
 
     @Test
     void shouldGiveWhatCameBeforeTheStartOnlyToSessionsFromBeforeIt() {
@@ -85,6 +85,32 @@ class DeliveryDispatcherTest {
         receive(10, 11, 10, 11, 12);
 
         assertThat(link.take()).containsExactly("10", "11", "12");
+    }
+
+    @Test
+    void shouldRewindACursorThatLiesBeyondTheEndOfATruncatedLog() {
+        Outbox restored = edge.outboxes().newOutbox("old", new Progress(EDGE, START + 100, new Watermarks()));
+        resume(restored);
+        RecordingLink link = connect(restored, 1);
+        dispatcher.catchUp();
+
+        receive(10);
+
+        assertThat(link.lossReports()).containsExactly("1");
+        assertThat(link.take()).containsExactly("10");
+    }
+
+    @Test
+    void shouldReportAPossibleLossOnceAndOnlyToEarlierSessions() {
+        RecordingLink earlier = connect(caughtUp("old"), 1);
+        Outbox later = dispatcher.open("new");
+
+        dispatcher.possibleLoss(0);
+        dispatcher.possibleLoss(1);
+        receive(10);
+
+        assertThat(earlier.lossReports()).containsExactly("1");
+        assertThat(later.losses.count()).isZero();
     }
 
     @Test

@@ -66,7 +66,7 @@ public final class ScriptedLog implements DeliveryLog {
      */
     public Routed append(EdgeId edge, long source, Publication publication, Long... handles) {
         Delivery delivery =
-                new Delivery(1, 0, 0L, source, List.of(handles), ByteBuffer.wrap(Framing.encode(publication)));
+                new Delivery(1, 0, 0L, 0, source, List.of(handles), ByteBuffer.wrap(Framing.encode(publication)));
         try {
             return Routed.of(
                     of(edge),

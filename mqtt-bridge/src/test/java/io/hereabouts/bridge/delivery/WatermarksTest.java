@@ -2,9 +2,12 @@ package io.hereabouts.bridge.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class WatermarksTest {
@@ -38,7 +41,28 @@ class WatermarksTest {
         assertThat(seen.toList()).containsExactly(1L, 0L, 5L, 1L, 1L, 5L);
     }
 
+    @Test
+    void shouldAcceptOffsetsThatALaterLeaderUsesAgain() {
+        seen.advance(inEpoch(3, 200));
+        Watermarks stored = Watermarks.of(seen.toList());
+        TopicCatalogue topics = TopicCatalogue.withPartitions(2);
+
+        assertThat(stored.truncationBefore(inEpoch(3, 100), topics)).isEmpty();
+        assertThat(stored.truncationBefore(inEpoch(5, 201), topics)).isEmpty();
+        assertThat(stored.truncationBefore(inEpoch(5, 100), topics))
+                .contains(new Truncation(new TopicPartition(topics.publications(), 1), 3, 100, 201));
+        assertThat(stored.advance(inEpoch(3, 100))).isFalse();
+        assertThat(stored.advance(inEpoch(5, 100))).isTrue();
+        assertThat(stored.advance(inEpoch(3, 99))).isFalse();
+        assertThat(seen.merged(stored).covers(inEpoch(5, 100))).isTrue();
+        assertThat(stored.merged(seen).covers(inEpoch(5, 101))).isFalse();
+    }
+
+    private static Delivery inEpoch(int leaderEpoch, long offset) {
+        return new Delivery(1, 1, 0L, leaderEpoch, offset, List.of(), ByteBuffer.allocate(0));
+    }
+
     private boolean advance(int generation, int partition, long offset) {
-        return seen.advance(new Delivery(generation, partition, 0L, offset, List.of(), ByteBuffer.allocate(0)));
+        return seen.advance(new Delivery(generation, partition, 0L, 0, offset, List.of(), ByteBuffer.allocate(0)));
     }
 }

@@ -140,7 +140,7 @@ final class SimulatedKafka implements InstantSource {
                         edge,
                         "entity/" + partition,
                         DeliveryBytes.encode(
-                                1, partition, 0, offset, handles, handles.length, Framing.encode(publication))));
+                                1, partition, 0, 0, offset, handles, handles.length, Framing.encode(publication))));
     }
 
     private void deliver(EdgeId edge, String key, byte[] value) {

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Keys {
 
     private static final byte[] PROBE = utf8("!probe");
+    private static final byte[] POSSIBLE_LOSS = utf8("!possible-loss");
     private static final byte[] OWNER = utf8("O");
     private static final byte[] BARRIER = utf8("B");
     private static final char NO_ENTITY = 1;
@@ -43,6 +45,19 @@ public final class Keys {
     /** Returns whether this is the key of a {@linkplain #probe probe}; false for null. */
     public static boolean isProbe(byte @Nullable [] key) {
         return key != null && Arrays.equals(key, PROBE);
+    }
+
+    /**
+     * Returns the key of the record in an edge's deliveries that tells the edge that Kafka has lost records, so that
+     * any session may lack messages. The record has no value.
+     */
+    public static byte[] possibleLoss() {
+        return POSSIBLE_LOSS.clone();
+    }
+
+    /** Returns whether a record in an edge's deliveries reports a {@linkplain #possibleLoss possible loss}. */
+    public static boolean isPossibleLoss(ConsumerRecord<byte[], byte[]> record) {
+        return record.value() == null && Arrays.equals(record.key(), POSSIBLE_LOSS);
     }
 
     /** Returns the key of the owner record, with which a router task claims a partition of {@code filters}. */

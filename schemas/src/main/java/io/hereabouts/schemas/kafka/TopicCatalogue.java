@@ -192,6 +192,11 @@ public record TopicCatalogue(
         return prefix + "generations";
     }
 
+    /** Returns the name of the Kafka topic that stores the ends of all partitions, and their log truncations. */
+    public String logEnds() {
+        return prefix + "log-ends";
+    }
+
     /** Returns the name of the Kafka topic for records that could not be processed. */
     public String deadLetters() {
         return prefix + "dead-letters";
@@ -327,6 +332,15 @@ public record TopicCatalogue(
                 // Kafka compacts only closed segments, and each starting process reads this whole topic.
                 new TopicSpec(rules(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "3600000"))),
                 generationsTopic(),
+                // Kafka flushes each write to disk, so that it survives a power cut that the other topics do not.
+                new TopicSpec(
+                        logEnds(),
+                        1,
+                        compact(Map.of(
+                                TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG,
+                                "1",
+                                TopicConfig.SEGMENT_MS_CONFIG,
+                                "600000"))),
                 new TopicSpec(
                         deadLetters(),
                         1,

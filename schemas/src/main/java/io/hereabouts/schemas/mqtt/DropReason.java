@@ -11,6 +11,7 @@ public enum DropReason {
     REFUSED("the publication was refused, and QoS 0 and MQTT 3 have no reason code to report that"),
     CONNECTION_CLOSED("the publisher's connection was closing before the edge could process the publication"),
     RETENTION("Kafka deleted records before they were read"),
+    LOST_IN_KAFKA("Kafka has lost an unknown number of records, which count as one message"),
     CLIENT_QUEUE_FULL("the client's queue at the edge is full"),
     OFFLINE("QoS 0 for a client that is not connected"),
     SESSION_ENDED("the session ended before the message was delivered"),

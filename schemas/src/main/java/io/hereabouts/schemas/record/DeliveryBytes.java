@@ -19,8 +19,16 @@ public final class DeliveryBytes {
      * @param publication a framed {@code Publication}
      */
     public static byte[] encode(
-            int generation, int partition, long owner, long offset, long[] handles, int count, byte[] publication) {
-        int size = Framing.HEADER_BYTES + sizeOf(generation) + sizeOf(partition) + sizeOf(owner) + sizeOf(offset);
+            int generation,
+            int partition,
+            long owner,
+            int leaderEpoch,
+            long offset,
+            long[] handles,
+            int count,
+            byte[] publication) {
+        int size = Framing.HEADER_BYTES + sizeOf(generation) + sizeOf(partition) + sizeOf(owner);
+        size += sizeOf(leaderEpoch) + sizeOf(offset);
         size += (count > 0 ? sizeOf(count) : 0) + sizeOf(0) + sizeOf(publication.length) + publication.length;
         for (int i = 0; i < count; i++) {
             size += sizeOf(handles[i]);
@@ -31,6 +39,7 @@ public final class DeliveryBytes {
         at = writeVarint(framed, at, generation);
         at = writeVarint(framed, at, partition);
         at = writeVarint(framed, at, owner);
+        at = writeVarint(framed, at, leaderEpoch);
         at = writeVarint(framed, at, offset);
         if (count > 0) {
             at = writeVarint(framed, at, count);
@@ -51,6 +60,7 @@ public final class DeliveryBytes {
                 in.nextInt(),
                 in.nextInt(),
                 in.nextLong(),
+                in.nextInt(),
                 in.nextLong(),
                 handles(in),
                 in.nextBytes().slice());

@@ -67,7 +67,7 @@ public final class SchemaIds {
     public static final int SLICE = BASE + 3;
     public static final int FILTER_INTEREST = BASE + 4;
     public static final int OWNER = BASE + 5;
-    public static final int DELIVERY = BASE + 6;
+    public static final int DELIVERY = BASE + 50;
     public static final int RESOLVED = BASE + 7;
     public static final int APPLIED = BASE + 8;
     public static final int ENTITY = BASE + 9;
@@ -78,7 +78,7 @@ public final class SchemaIds {
     public static final int WILL = BASE + 15;
     public static final int SESSION_CLAIM = BASE + 16;
     public static final int QUEUE_PAGE = BASE + 18;
-    public static final int EDGE_CHECKPOINT = BASE + 19;
+    public static final int EDGE_CHECKPOINT = BASE + 51;
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
     public static final int UPLOAD_WATERMARK = BASE + 23;
@@ -95,6 +95,8 @@ public final class SchemaIds {
     public static final int ENTITY_STATE = BASE + 37;
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
+
+    private static final int DELIVERY_WITHOUT_LEADER_EPOCH = BASE + 6;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -131,6 +133,8 @@ public final class SchemaIds {
 
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
+            Map.entry(DELIVERY_WITHOUT_LEADER_EPOCH, "delivery-3.0.avsc"),
+            Map.entry(BASE + 19, "edge_checkpoint-3.0.avsc"),
             Map.entry(BASE + 11, "edge_lease-2.0.avsc"),
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),
@@ -142,6 +146,11 @@ public final class SchemaIds {
     static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED, NEXT);
 
     private SchemaIds() {}
+
+    /** Returns whether the id is that of a {@link Delivery}, of this release or an earlier one. */
+    public static boolean isDelivery(int id) {
+        return id == DELIVERY || id == DELIVERY_WITHOUT_LEADER_EPOCH;
+    }
 
     /** Returns an unmodifiable map, by id, of every schema that this release reads: current, retired and next. */
     public static SortedMap<Integer, Schema> all() {

@@ -24,10 +24,12 @@ class DeliveryBytesTest {
             Arrays.setAll(handles, k -> Records.number(random));
             byte[] publication = Framing.encode(Records.publication(random));
 
-            byte[] bytes = DeliveryBytes.encode(generation, partition, owner, offset, handles, count, publication);
+            byte[] bytes =
+                    DeliveryBytes.encode(generation, partition, owner, count, offset, handles, count, publication);
 
             List<Long> written = Arrays.stream(handles, 0, count).boxed().toList();
-            Delivery record = new Delivery(generation, partition, owner, offset, written, ByteBuffer.wrap(publication));
+            Delivery record =
+                    new Delivery(generation, partition, owner, count, offset, written, ByteBuffer.wrap(publication));
             assertThat(bytes).isEqualTo(Framing.encode(record));
             assertThat(Framing.decode(bytes)).isEqualTo(record);
         }
@@ -37,8 +39,9 @@ class DeliveryBytesTest {
     void shouldWriteThousandsOfHandlesAndAnEmptyPublication() {
         long[] handles = new long[5_000];
         Arrays.fill(handles, Long.MIN_VALUE);
-        byte[] bytes = DeliveryBytes.encode(1, 2, 3, 4, handles, handles.length, new byte[0]);
+        byte[] bytes = DeliveryBytes.encode(1, 2, 3, 7, 4, handles, handles.length, new byte[0]);
         List<Long> written = Arrays.stream(handles).boxed().toList();
-        assertThat(bytes).isEqualTo(Framing.encode(new Delivery(1, 2, 3L, 4L, written, ByteBuffer.wrap(new byte[0]))));
+        assertThat(bytes)
+                .isEqualTo(Framing.encode(new Delivery(1, 2, 3L, 7, 4L, written, ByteBuffer.wrap(new byte[0]))));
     }
 }

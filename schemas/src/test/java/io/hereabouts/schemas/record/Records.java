@@ -46,7 +46,7 @@ final class Records {
 
     /** Returns the current schema ids for which records can be generated. */
     static IntStream kinds() {
-        IntStream oldest = SchemaIds.all().headMap(SchemaIds.EDGE_CHECKPOINT + 1).values().stream()
+        IntStream oldest = SchemaIds.all().headMap(SchemaIds.FIELD_REPORT).values().stream()
                 .mapToInt(SchemaIds::currentId);
         return IntStream.concat(oldest, IntStream.of(SchemaIds.SESSION_CURSOR));
     }
@@ -59,7 +59,8 @@ final class Records {
             case SchemaIds.FILTER_INTEREST -> new FilterInterest(number(r), number(r), number(r));
             case SchemaIds.OWNER -> new Owner(text(r));
             case SchemaIds.DELIVERY ->
-                new Delivery(integer(r), integer(r), number(r), number(r), list(r, () -> number(r)), bytes(r));
+                new Delivery(
+                        integer(r), integer(r), number(r), integer(r), number(r), list(r, () -> number(r)), bytes(r));
             case SchemaIds.RESOLVED ->
                 new Resolved(
                         number(r),
@@ -115,6 +116,7 @@ final class Records {
                         number(r),
                         numbers(r),
                         number(r),
+                        integer(r),
                         numbers(r),
                         numbers(r),
                         list(r, () -> new GroupFailover(text(r), number(r), number(r))));

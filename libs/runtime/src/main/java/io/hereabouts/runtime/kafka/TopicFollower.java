@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *   <li>If the task neither polls nor returns for 30 s, the follower reports that it is not ready.
  *   <li>A position that is out of range is reset to the beginning of the partition, or to the end if the reader started
  *       at the end.
+ *   <li>A log truncation stops the process, because the task's state contains records that Kafka no longer has.
  *   <li>Any other exception ends the thread, and {@linkplain CriticalThreads stops the process}. The task may have
  *       handled only some records of its last poll, so continuing would skip the others.
  * </ul>
@@ -162,6 +164,11 @@ public final class TopicFollower implements HealthCheck, AutoCloseable {
             LOG.trace("{} was woken up", thread.getName());
         } catch (InterruptException e) {
             throw e;
+        } catch (LogTruncationException e) {
+            throw new IllegalStateException(
+                    "Kafka has lost the last records of " + e.partitions() + ", which this process has already read;"
+                            + " start the process again, and see 'Log truncation' in the operations guide",
+                    e);
         } catch (KafkaException e) {
             if (!closing) {
                 recover(e);

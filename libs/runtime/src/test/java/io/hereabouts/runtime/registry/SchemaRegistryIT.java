@@ -153,7 +153,8 @@ class SchemaRegistryIT {
                     .get();
         }
         List<String> expected = all.stream()
-                .filter(topic -> !List.of(topics.deadLetters(), topics.rules()).contains(topic.name()))
+                .filter(topic -> !List.of(topics.deadLetters(), topics.logEnds(), topics.rules())
+                        .contains(topic.name()))
                 .map(topic -> topic.name() + "-value")
                 .toList();
         SchemaRegistryClient client = client();

@@ -115,7 +115,7 @@ class StoredSessionsTest {
     @Test
     void shouldKeepTheCheckpointOfAnEdgeUntilItIsDeleted() {
         EdgeCheckpoint checkpoint =
-                new EdgeCheckpoint("run", 1L, false, 2L, List.of(), 3L, List.of(), List.of(), List.of());
+                new EdgeCheckpoint("run", 1L, false, 2L, List.of(), 3L, 0, List.of(), List.of(), List.of());
         apply(SessionKey.checkpoint("e").bytes(), Framing.encode(checkpoint));
         assertThat(registry.checkpoints().values())
                 .extracting(StoredSessions.Checkpoint::value)
