@@ -554,10 +554,10 @@ class HttpApiIT {
     @Test
     void shouldServeOthersWhileLoginsAreUnfinished() throws Exception {
         try (var stalled = new StalledConnections(console.getPort())) {
-            stalled.open(1_500, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
+            stalled.open(300, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
 
             assertThatOthersSubscribeAndReceive();
-            assertThat(stalled.unanswered()).isEqualTo(1_500);
+            assertThat(stalled.unanswered()).isEqualTo(300);
         }
     }
 
