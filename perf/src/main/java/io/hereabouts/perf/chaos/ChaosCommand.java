@@ -49,7 +49,7 @@ public final class ChaosCommand extends Benchmark {
             showDefaultValue = Visibility.NEVER,
             description = {
                 "edge, router, resolver, kafka (each killed), stall (any of them frozen), outage (no Kafka for 330 s),",
-                "ahead, back (steps of the clock, which need libfaketime),",
+                "ahead, back (steps of the clock, which need libfaketime), truncation (Kafka loses its last records),",
                 "postgis (stopped), cut (clients' connections), move (clients, to the other edge),",
                 "disk (an edge is killed and loses its data), broker (each of three is killed in turn).",
                 "Default: all but broker; with --brokers 3, broker."

@@ -57,6 +57,7 @@ final class ChaosCrowd implements AutoCloseable {
 
     private final List<MqttAddress> edges;
     private final Random random;
+    private volatile boolean paused;
     private final List<Device> devices = new ArrayList<>();
 
     /** All messages sent so far. The key is the recipient's client id, a space, and the payload. */
@@ -98,12 +99,20 @@ final class ChaosCrowd implements AutoCloseable {
         }
         if (size > 0) {
             var unused = sender.scheduleWithFixedDelay(
-                    () -> sendTo(devices.get(random.nextInt(size))),
+                    () -> {
+                        if (!paused) {
+                            sendTo(devices.get(random.nextInt(size)));
+                        }
+                    },
                     0,
                     1_000_000 / messagesPerSecond,
                     TimeUnit.MICROSECONDS);
         }
         return List.copyOf(devices);
+    }
+
+    void pause(boolean is) {
+        paused = is;
     }
 
     /** Sends a message to the recipient from a random connected device. Sends nothing if no such device is found. */

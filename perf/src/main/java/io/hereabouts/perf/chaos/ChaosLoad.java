@@ -279,6 +279,9 @@ final class ChaosLoad implements AutoCloseable {
         int number = Integer.parseInt(new String(message.getPayloadAsBytes(), StandardCharsets.UTF_8));
         int qos = message.getQos().getCode();
         FaultWindow current = window;
+        if (!MqttPackets.propertyValues(message, NAMES.messagesLost()).isEmpty()) {
+            current.lossReported(CityClients.name(client));
+        }
         if (number < current.first()) {
             if (isNew(client, number)) {
                 late.incrementAndGet();

@@ -126,6 +126,9 @@ final class ChaosTest {
         long begin = System.nanoTime();
         Duration eventTimeout = TIMEOUT;
         for (Step step : schedule) {
+            // The fleet and the crowd expect every message, so they send nothing that a truncation could remove.
+            fleet.pause(step.fault() == Fault.TRUNCATION);
+            crowd.pause(step.fault() == Fault.TRUNCATION);
             try {
                 run(step, begin);
             } catch (MeasurementException e) {
@@ -148,7 +151,7 @@ final class ChaosTest {
             long due = begin + TimeUnit.SECONDS.toNanos(step.at());
             TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
             await("timely deliveries before the fault", () -> publishing.isSteadySince(window.begin()));
-            recovery = injectAndRecover(step, publishing);
+            recovery = injectAndRecover(step, window, publishing);
             publishing.finish(0, TIMEOUT);
         } catch (MeasurementException e) {
             showMissing(window);
@@ -166,12 +169,12 @@ final class ChaosTest {
     /**
      * Injects the step's fault, waits for the recovery, and returns the seconds from the start of the fault until then.
      */
-    private double injectAndRecover(Step step, PublishLoop publishing)
+    private double injectAndRecover(Step step, FaultWindow window, PublishLoop publishing)
             throws MeasurementException, InterruptedException {
         counters.scrape(stack.edges());
         progress.line(String.format(Locale.ROOT, "%2d  %s", step.number(), step.description()));
         long then = System.nanoTime();
-        new FaultInjector(stack, roaming, presence, counters).inject(step);
+        new FaultInjector(stack, roaming, presence, counters).inject(step, window);
         double recovery = (awaitRecovery(publishing, "the fault") - then) / 1e9;
         if (step.fault() == Fault.BROKER) {
             String line = String.format(

@@ -27,6 +27,8 @@ enum Fault {
     AHEAD(10, 25, 25),
     /** The wall clock of all processes steps back by an hour. Ours exit, and are restarted together with Kafka. */
     BACK(0, 0, 60),
+    /** All Kafka brokers are killed, and lose the last 5 to 8 s of the publications and the deliveries. */
+    TRUNCATION(5, 8, 30),
     /** PostgreSQL is stopped abruptly for 8 to 15 s. A run with this fault stores the world model in PostGIS. */
     POSTGIS(8, 15, 15),
     /** The clients of one edge lose their connections, and cannot reconnect for 2 to 6 s. */
@@ -73,7 +75,7 @@ enum Fault {
      * process is killed, or a batch expires, after a write has succeeded but before it was acknowledged.
      */
     boolean mayOvercountDrops() {
-        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER || stepsClock();
+        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER || this == TRUNCATION || stepsClock();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.hereabouts.perf.chaos;
 
 import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.testkit.kafka.LogFiles;
 import io.hereabouts.testkit.postgis.PostgisMissingException;
 import io.hereabouts.testkit.process.ChildProcess;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +35,7 @@ final class FaultInjector {
      * Injects the step's fault, waits for its duration, and ends it, for example by restarting the killed process.
      * After {@link Fault#BROKER}, the caller must restart the broker.
      */
-    void inject(Step step) throws MeasurementException, InterruptedException {
+    void inject(Step step, FaultWindow window) throws MeasurementException, InterruptedException {
         ChildProcess process = stack.process(step.part());
         roaming.moveAtRandom(step.moves());
         presence.beforeFault();
@@ -60,6 +62,7 @@ final class FaultInjector {
             }
             case AHEAD -> stepAhead(process, step.seconds());
             case BACK -> stepBack();
+            case TRUNCATION -> truncate(step.seconds(), window);
             case BROKER -> stack.kafka().killNext();
             case POSTGIS -> {
                 stack.postgis().stop();
@@ -72,6 +75,30 @@ final class FaultInjector {
             }
             case CUT -> roaming.cut(roaming.clientsOf(step.part().index()), step.seconds());
         }
+    }
+
+    /** Pauses the routers before the kill, so that some of the lost publications have not been delivered. */
+    private void truncate(int seconds, FaultWindow window) throws MeasurementException, InterruptedException {
+        List<ChildProcess> routers = stack.parts().stream()
+                .filter(part -> part.kind() == Step.Kind.ROUTER)
+                .map(stack::process)
+                .toList();
+        try {
+            List<LogFiles> flushed = stack.kafka().measureLogs();
+            TimeUnit.SECONDS.sleep(seconds - PAUSED_SECONDS);
+            routers.forEach(ChildProcess::pause);
+            TimeUnit.SECONDS.sleep(PAUSED_SECONDS);
+            stack.kafka().brokers().forEach(ChildProcess::kill);
+            window.truncated();
+            for (LogFiles logs : flushed) {
+                logs.cutBack(".*(publications|deliveries).*");
+            }
+        } catch (IOException e) {
+            throw new MeasurementException("cannot truncate Kafka's logs", e);
+        } finally {
+            routers.forEach(ChildProcess::resume);
+        }
+        stack.kafka().startAll();
     }
 
     /** Pauses the broker during each step, because only a batch that is waiting at that moment expires. */

@@ -40,6 +40,11 @@ final class FaultWindow {
     private final Set<Integer> resent = ConcurrentHashMap.newKeySet();
     private final int first;
     private final long begin = System.nanoTime();
+    private final Set<String> toldOfLoss = ConcurrentHashMap.newKeySet();
+    private volatile int last = -1;
+
+    /** The number of the last publication that a log truncation may have removed, or -1. */
+    private volatile int truncatedUpTo = -1;
 
     /**
      * Opens a window, which begins now.
@@ -56,7 +61,26 @@ final class FaultWindow {
     }
 
     void publishing(Published publication) {
+        last = Integer.parseInt(publication.id());
         guarantees.publishing(publication);
+    }
+
+    /** Records that Kafka may have lost any publication so far. All later publications must still arrive. */
+    void truncated() {
+        truncatedUpTo = last;
+    }
+
+    /** Records that a client has received {@code messages-lost}, which accounts for its truncated copies. */
+    void lossReported(String client) {
+        toldOfLoss.add(client);
+        missing.lostUpTo(truncatedUpTo, client);
+    }
+
+    private long reportedAsLost(int qos) {
+        return accounting.missing().stream()
+                .filter(copy -> copy.qos() == qos && toldOfLoss.contains(copy.client()))
+                .filter(copy -> Integer.parseInt(copy.publication()) <= truncatedUpTo)
+                .count();
     }
 
     /**
@@ -129,7 +153,7 @@ final class FaultWindow {
 
     /** Returns lines of text that describe the missing QoS 1 and 2 copies of acknowledged publications. */
     List<String> missed() {
-        return lost.violations();
+        return truncatedUpTo >= 0 && isComplete() ? List.of() : lost.violations();
     }
 
     /**
@@ -151,7 +175,8 @@ final class FaultWindow {
                     reasons.merge(drop.reason(), count, Long::sum);
                 }
             });
-            long absent = sums.expected() - sums.delivered();
+            long reported = reportedAsLost(qos);
+            long absent = sums.expected() - sums.delivered() - reported;
             DropAttribution drops = DropAttribution.explain(
                     absent,
                     qos == 0 ? missingQos0.inDoubt() : sums.inDoubt(),
@@ -162,6 +187,9 @@ final class FaultWindow {
                     - dropped.values().stream().mapToLong(Long::longValue).sum();
             if (qos == 0 && rest > 0 && cut > 0) {
                 dropped.put("in_flight", Math.min(cut, rest));
+            }
+            if (reported > 0) {
+                dropped.put("messages-lost", reported);
             }
             perQos.add(new QosTotals(
                     qos,

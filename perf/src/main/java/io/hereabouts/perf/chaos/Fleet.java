@@ -137,6 +137,10 @@ final class Fleet implements AutoCloseable {
                 driver.scheduleWithFixedDelay(() -> drive(gateway), 0, 1_000 / fixesPerSecond, TimeUnit.MILLISECONDS);
     }
 
+    void pause(boolean paused) {
+        parked = paused;
+    }
+
     private void drive(MqttTestClient gateway) {
         Mqtt5Publish fix = pending == null && !parked ? nextFix() : pending;
         pending = fix;

@@ -82,7 +82,7 @@ final class Schedule {
             case CUT, DISK -> new Part(Kind.EDGE, (turn + 1) % edges);
             case ROUTER -> new Part(Kind.ROUTER, turn % routers);
             case RESOLVER, POSTGIS -> new Part(Kind.RESOLVER, 0);
-            case KAFKA, OUTAGE, BROKER, AHEAD, BACK -> new Part(Kind.KAFKA, 0);
+            case KAFKA, OUTAGE, TRUNCATION, BROKER, AHEAD, BACK -> new Part(Kind.KAFKA, 0);
             case STALL -> any(edges, routers, random);
         };
     }

@@ -45,6 +45,8 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
                     case DISK -> "SIGKILL " + part + ", started again without its data" + after;
                     case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
                     case OUTAGE -> part + " stopped, started again" + after;
+                    case TRUNCATION ->
+                        "SIGKILL " + part + ", started again without the last " + seconds + " s of messages";
                     case AHEAD -> "clock stepped ahead repeatedly for " + seconds + " s";
                     case BACK -> "clock stepped back by an hour, all processes started again";
                     case POSTGIS -> "PostGIS stopped, started again" + after;
@@ -57,6 +59,6 @@ record Step(int number, int at, Fault fault, Part part, int seconds, int moves) 
 
     @Override
     public String toString() {
-        return "%2d  %4d s  %-8s  %s".formatted(number, at, fault, description());
+        return "%2d  %4d s  %-10s  %s".formatted(number, at, fault, description());
     }
 }

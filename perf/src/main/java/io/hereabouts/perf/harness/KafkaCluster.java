@@ -1,6 +1,7 @@
 package io.hereabouts.perf.harness;
 
 import io.hereabouts.testkit.kafka.KafkaSecurity;
+import io.hereabouts.testkit.kafka.LogFiles;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class KafkaCluster implements AutoCloseable {
 
     private final List<ChildProcess> brokers = new ArrayList<>();
     private final Map<String, String> stackSettings = new HashMap<>();
+    private final Path directory;
     private final Admin admin;
     private final List<Kill> kills = new ArrayList<>();
     private boolean oneIsDown;
@@ -96,6 +98,7 @@ public final class KafkaCluster implements AutoCloseable {
             settings.put("transaction.state.log.replication.factor", String.valueOf(size));
             settings.put("offsets.topic.replication.factor", String.valueOf(size));
         }
+        this.directory = directory;
         this.admin = Admin.create(client);
         for (int id = 0; id < size; id++) {
             settings.put("node.id", String.valueOf(id));
@@ -116,6 +119,15 @@ public final class KafkaCluster implements AutoCloseable {
     /** Returns the most recently started process of each broker, indexed by node id. */
     public List<ChildProcess> brokers() {
         return List.copyOf(brokers);
+    }
+
+    /** Measures the logs of each broker, so that they can later be cut back to this moment. */
+    public List<LogFiles> measureLogs() throws IOException {
+        List<LogFiles> logs = new ArrayList<>();
+        for (int id = 0; id < brokers.size(); id++) {
+            logs.add(LogFiles.measure(directory.resolve(name(id))));
+        }
+        return logs;
     }
 
     /** Returns an admin client, which is closed together with this cluster. */

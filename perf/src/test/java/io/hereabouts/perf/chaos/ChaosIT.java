@@ -82,6 +82,20 @@ class ChaosIT {
         assertNothingLost(run(Schedule.of(SEED, List.of(Fault.OUTAGE), ChaosStack.EDGES, ChaosStack.ROUTERS, 0)));
     }
 
+    @Test
+    void shouldReportWhatATruncationRemovesAndDeliverEverythingAfterIt() throws Exception {
+        List<Step> schedule = new ArrayList<>();
+        append(schedule, Fault.TRUNCATION, new Part(Kind.KAFKA, 0), 8);
+        append(schedule, Fault.EDGE, new Part(Kind.EDGE, 0), 0);
+
+        Result result = run(schedule);
+
+        assertThat(result.invariants()).allMatch(Invariant::holds);
+        assertThat(figures(result, "QoS [12], dropped.*"))
+                .map(Measurement::of)
+                .containsExactly("QoS 1, dropped: messages-lost", "QoS 2, dropped: messages-lost");
+    }
+
     private static Result run(List<Step> schedule) throws Exception {
         boolean stepsClock = schedule.stream().anyMatch(step -> step.fault().stepsClock());
         Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));

@@ -65,6 +65,15 @@ public final class DeliveryAccounting implements Guarantee {
         countedDrops.computeIfAbsent(reason, r -> new long[3])[qos] += count;
     }
 
+    /** Returns the copies of acknowledged publications that have not arrived. */
+    public synchronized List<Expected> missing() {
+        return expected.entrySet().stream()
+                .filter(each ->
+                        acknowledged.contains(each.getKey().publication()) && !delivered.contains(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     public synchronized Totals totals(int qos) {
         Map<String, Long> drops = new TreeMap<>();
         countedDrops.forEach((reason, counts) -> {

@@ -68,6 +68,13 @@ public final class PendingDeliveries implements Guarantee {
                 .clear();
     }
 
+    /** Stops waiting for a client's copies of the publications up to this number. */
+    public void lostUpTo(int publication, String client) {
+        copies.headMap(key(String.valueOf(publication), CityClients.MAX_COUNT))
+                .keySet()
+                .removeIf(key -> key % CityClients.MAX_COUNT == CityClients.number(client));
+    }
+
     @Override
     public List<String> violations() {
         return copies.isEmpty() ? List.of() : List.of(copies.size() + " copies did not arrive");
