@@ -19,6 +19,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
+import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.HashMap;
@@ -228,7 +229,7 @@ final class LocalRouter implements Interests.Requests {
         handles.forEachMatching(
                 parsed.publication().getTopic(),
                 ofFilter -> ofFilter.forEach((interest, handle) -> {
-                    if (isIn(interest.neighborhood(), parsed)) {
+                    if (isIn(interest.neighborhood(), parsed.relayed())) {
                         found.add(handle);
                     }
                 }));
@@ -240,9 +241,9 @@ final class LocalRouter implements Interests.Requests {
      * may learn of a new member first. Always true for a region, because the geofences of its subscriptions are tested
      * later.
      */
-    boolean isIn(NeighborhoodId neighborhood, ParsedRow parsed) {
+    boolean isIn(NeighborhoodId neighborhood, RelayedPublication relayed) {
         return !neighborhood.hasMembers()
-                || members.contains(neighborhood, parsed.relayed().getKey())
-                || parsed.relayed().getNeighborhoods().contains(neighborhood.value());
+                || members.contains(neighborhood, relayed.getKey())
+                || relayed.getNeighborhoods().contains(neighborhood.value());
     }
 }

@@ -15,12 +15,16 @@ import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.ParsedRow;
+import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,31 +38,43 @@ import java.util.stream.Collectors;
 final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
-    private static final class Retained extends RetainedMessage {
-        final ParsedRow parsed;
-        final Routed routed;
+    /** A retained message in encoded form, because the journal charges only that form to {@code edge.retained-bytes}. */
+    private final class Retained extends RetainedMessage {
+        final JournalStore.Row row;
+        final RelayedPublication relayed;
+        final RecordRef ref;
+        final int geofenceCharacters;
 
         Retained(ParsedRow parsed, Routed routed) {
-            this.parsed = parsed;
-            this.routed = routed;
+            this.row = parsed.row();
+            this.relayed = parsed.relayed();
+            this.ref = routed.ref();
+            this.geofenceCharacters =
+                    Objects.toString(parsed.publication().getGeofence(), "").length();
+        }
+
+        @Override
+        protected int geofenceCharacters() {
+            return geofenceCharacters;
         }
 
         @Override
         public SourcePosition position() {
-            return new SourcePosition(ParsedRow.GENERATION, 0, routed.ref().offset());
+            return new SourcePosition(ParsedRow.GENERATION, 0, ref.offset());
         }
 
         @Override
         protected RecordRef ref() {
-            return routed.ref();
+            return ref;
         }
 
         @Override
         protected Message message() {
-            return routed.message();
+            return ParsedRow.of(row, names).orElseThrow().message();
         }
     }
 
+    private final UserPropertyNames names;
     private final EdgeLoop loop;
     private final JournalLog log;
     private final LocalRouter router;
@@ -82,6 +98,7 @@ final class RetainedMessages implements RetainedSource {
             SubscriptionTable subscriptions,
             Outboxes outboxes,
             FanOut fanOut) {
+        this.names = config.names();
         this.log = log;
         this.loop = loop;
         this.router = router;
@@ -94,7 +111,7 @@ final class RetainedMessages implements RetainedSource {
                 fanOut,
                 loop,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
-        journal.forEachRetained(row -> ParsedRow.of(row, config.names())
+        journal.forEachRetained(row -> ParsedRow.of(row, names)
                 .ifPresent(
                         parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
@@ -113,8 +130,7 @@ final class RetainedMessages implements RetainedSource {
         if (!parsed.publication().getPayload().hasRemaining()) {
             return;
         }
-        Retained retained = new Retained(parsed, routed);
-        byKey.put(key(parsed), retained);
+        byKey.put(key(parsed), new Retained(parsed, routed));
         if (parsed.relayed().getRetained()) {
             // This retained message from the uplink is new to this edge, so no subscription has received it.
             for (long handle : router.handles(parsed)) {
@@ -125,7 +141,7 @@ final class RetainedMessages implements RetainedSource {
                         subscription -> {
                             if (!subscription.isShared()
                                     && subscription.options().retainHandling() <= SEND_IF_NEW) {
-                                offer(subscription, retained);
+                                offer(subscription, routed);
                             }
                         });
             }
@@ -156,13 +172,12 @@ final class RetainedMessages implements RetainedSource {
     private List<Retained> matching(Subscription subscription) {
         long now = loop.now();
         return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
-                .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.parsed))
+                .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.relayed))
                 .sorted(Comparator.comparingLong(each -> each.ref().offset()))
                 .toList();
     }
 
-    private void offer(Subscription subscription, Retained retained) {
-        Routed routed = retained.routed;
+    private void offer(Subscription subscription, Routed routed) {
         if (routed.ref().expiresAt() > loop.now()) {
             fanOut.retained(subscription, routed.message())
                     .ifPresent(recipient -> outboxes.offer(recipient, routed.ref(), routed.message(), loop.now()));

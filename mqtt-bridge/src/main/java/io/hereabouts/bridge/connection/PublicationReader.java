@@ -251,7 +251,7 @@ final class PublicationReader {
         String key = authorized.key();
         Publication publication = publishing.points().locate(key, recordAsReceived(authorized, placement(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);
-        return new ClientWill(
-                key, publication, will.delaySeconds(), Framing.encode(publication).length, client.storedAdmission());
+        long bytes = ClientWill.bytes(publication, Framing.encode(publication).length);
+        return new ClientWill(key, publication, will.delaySeconds(), bytes, client.storedAdmission());
     }
 }

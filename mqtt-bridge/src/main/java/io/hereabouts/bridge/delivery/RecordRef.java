@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.record.DecodedSize;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -11,17 +12,18 @@ import org.apache.kafka.common.TopicPartition;
  * @param appendedAt the record's timestamp, which distinguishes the record from one at the same offset of a recreated
  *     Kafka topic
  * @param expiresAt when the message expires, in milliseconds since 1970; {@link Long#MAX_VALUE} for never
- * @param size the size of the record's value in bytes
+ * @param size the {@link DecodedSize} of the message in bytes
  */
 public record RecordRef(TopicPartition log, long offset, long appendedAt, long expiresAt, int size) {
 
-    /** The estimated memory that the objects of a decoded message use beyond its encoded size. */
+    /** The estimated memory that the objects of a decoded message use beyond its content. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** Creates a reference to a Kafka record, which contains the given publication. */
     public static RecordRef of(TopicPartition log, ConsumerRecord<byte[], byte[]> record, Publication publication) {
         long expiresAt = Expiry.of(publication, record.timestamp());
-        return new RecordRef(log, record.offset(), record.timestamp(), expiresAt, record.value().length);
+        int size = DecodedSize.of(publication, record.value().length);
+        return new RecordRef(log, record.offset(), record.timestamp(), expiresAt, size);
     }
 
     /**

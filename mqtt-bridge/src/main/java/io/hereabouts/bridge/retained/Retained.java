@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Retained extends RetainedMessage {
 
     /** The estimated memory of the Java objects that hold one retained message, without its key and its value. */
-    private static final int OVERHEAD_BYTES = 320;
+    private static final int OVERHEAD_BYTES = 480;
 
     private final RetainedKey key;
     private final RetainedVersion version;
@@ -94,7 +94,7 @@ final class Retained extends RetainedMessage {
     }
 
     @Override
-    int geofenceCharacters() {
+    protected int geofenceCharacters() {
         return geofenceCharacters;
     }
 

@@ -44,7 +44,7 @@ public abstract class RetainedMessage {
     }
 
     /** Returns the length of the message's geofence text, as a measure of the work that {@link #message} causes. */
-    int geofenceCharacters() {
+    protected int geofenceCharacters() {
         return 0;
     }
 

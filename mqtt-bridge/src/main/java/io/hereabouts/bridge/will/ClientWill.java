@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.record.DecodedSize;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -28,6 +29,14 @@ import org.jspecify.annotations.Nullable;
 public record ClientWill(
         String key, Publication publication, long delaySeconds, long bytes, @Nullable StoredAdmission admission) {
 
+    /** The estimated memory of the objects that hold a will. */
+    private static final int OVERHEAD_BYTES = 700;
+
+    /** Returns the estimated memory of a will in bytes. An edge keeps a will both encoded and decoded. */
+    public static long bytes(Publication publication, int encodedBytes) {
+        return (long) OVERHEAD_BYTES + encodedBytes + DecodedSize.of(publication, encodedBytes);
+    }
+
     /** Returns the user who is charged for the will's memory; null without a security file. */
     public @Nullable String user() {
         return admission == null ? null : admission.getUser();
@@ -45,14 +54,15 @@ public record ClientWill(
                 .toList();
     }
 
-    private static Optional<ClientWill> decode(Will will) {
+    /** Decodes a stored will, which then has no admission. Returns empty if the will is invalid. */
+    public static Optional<ClientWill> decode(Will will) {
         try {
             Publication publication = Framing.decode(will.getPublication(), Publication.class);
             return Optional.of(new ClientWill(
                     will.getKey(),
                     publication,
                     will.getDelay(),
-                    will.getPublication().remaining(),
+                    bytes(publication, will.getPublication().remaining()),
                     null));
         } catch (UndecodableException e) {
             return Optional.empty();

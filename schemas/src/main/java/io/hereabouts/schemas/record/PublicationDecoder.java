@@ -49,6 +49,9 @@ final class PublicationDecoder {
     private static List<UserProperty> userProperties(AvroCursor in) throws UndecodableException {
         List<UserProperty> properties = new ArrayList<>();
         for (int count = in.nextBlock(); count > 0; count = in.nextBlock()) {
+            if (count > DecodedSize.MAX_USER_PROPERTIES - properties.size()) {
+                throw new UndecodableException("more than " + DecodedSize.MAX_USER_PROPERTIES + " user properties");
+            }
             for (int i = 0; i < count; i++) {
                 properties.add(new UserProperty(in.nextString(), in.nextString()));
             }
