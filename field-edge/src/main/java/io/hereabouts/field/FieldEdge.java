@@ -126,8 +126,9 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 demands,
                 gateways,
                 registry);
-        var table =
-                new ClientTable(new ClientLocations(config.edge().edgeSettings().locationMaxAge()));
+        var table = new ClientTable(
+                new ClientLocations(config.edge().edgeSettings().locationMaxAge()),
+                config.edge().sessionBytes());
         var router = new LocalRouter(edgeConfig, loop, edgeMetrics, members, demands, gateways::isAnyOnline);
         var interests = router.interests;
         var subscriptions = new Subscriptions(interests, table);

@@ -128,6 +128,9 @@ public final class Broker {
         this.sessions = new SessionService(lifecycle, fencing, loop, store, sessionHandling);
         health.checkReadiness(sessions::notReady);
         registerGauges(sessions.directory(), outboxes, fanOut.events());
+        metrics.gauge("hereabouts.edge.session.bytes", table.memory()::used);
+        metrics.gauge("hereabouts.edge.session.limit.bytes", config::sessionBytes);
+        loop.every(EdgeLoop.TICK, outboxes::retry);
         this.subscribing = new SubscriptionService(
                 config,
                 loop,

@@ -121,7 +121,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
 
         // The features that write publications to Kafka, and read deliveries from it.
-        var table = new ClientTable(new ClientLocations(config.edgeSettings().locationMaxAge()));
+        var table = new ClientTable(new ClientLocations(config.edgeSettings().locationMaxAge()), config.sessionBytes());
         var backpressure = Backpressure.start(
                 config.edge(),
                 run,

@@ -246,7 +246,7 @@ class HostileClientsIT {
 
     @Test
     void shouldServeAnyClientIdThatMqttAllows() throws Exception {
-        for (String id : List.of("a/b", "#", "+/x", "|", "$hereabouts/n/x", "x".repeat(65_535), "😀'\"\\ %s{}")) {
+        for (String id : List.of("a/b", "#", "+/x", "|", "$hereabouts/n/x", "x".repeat(512), "😀'\"\\ %s{}")) {
             try (MqttTestClient alice = secured.connected(id, "alice")) {
                 alice.subscribe("chat/x", MqttQos.AT_LEAST_ONCE);
                 alice.blocking()

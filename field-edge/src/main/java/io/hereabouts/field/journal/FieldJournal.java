@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FieldJournal implements Journal {
 
-    /** The default of {@code edge.retained-bytes} is lower than on an ordinary edge, to fit a small machine. */
-    private static final long DEFAULT_RETAINED_BYTES = 64L << 20;
-
     private static final Logger LOG = LoggerFactory.getLogger(FieldJournal.class);
     static final String IDENTITY = "identity";
     private static final String STATE = "s";
@@ -105,8 +102,7 @@ public final class FieldJournal implements Journal {
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
-        this.retainedMemory =
-                new SharedBudget(config.edgeSettings().retainedBytes().orElse(DEFAULT_RETAINED_BYTES));
+        this.retainedMemory = new SharedBudget(config.retainedBytes());
         store.value(IDENTITY, Owner.class)
                 .filter(owner -> owner.edge.equals(config.edge().value()))
                 .ifPresentOrElse(owner -> run = owner.run, this::beginRuns);
@@ -333,7 +329,7 @@ public final class FieldJournal implements Journal {
      */
     private boolean canRetain(RetainedKey key, int bytes) {
         return retainedBytes.get() - retained.getOrDefault(pin(key), Charge.NONE).bytes + memory(bytes)
-                <= config.edgeSettings().retainedBytes().orElse(DEFAULT_RETAINED_BYTES);
+                <= config.retainedBytes();
     }
 
     /**

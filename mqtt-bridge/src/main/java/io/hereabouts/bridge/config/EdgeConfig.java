@@ -45,6 +45,9 @@ public record EdgeConfig(
     /** The default and the highest value of {@code mqtt.max-packet}. Such a packet fits a Kafka record of 2 MiB. */
     public static final int MAX_PACKET = 1_800_000;
 
+    /** The limit on the length of a client id in UTF-8. */
+    public static final int MAX_CLIENT_ID_BYTES = 512;
+
     private static final int MIN_PACKET = 1_024;
     private static final Duration ADOPT_AFTER = Duration.ofMinutes(5);
 
@@ -77,12 +80,15 @@ public record EdgeConfig(
                 "neighborhood.max-bytes",
                 descriptors.maxBytes(),
                 "at most " + DescriptorLimits.MAX_SENT_BYTES);
+        Duration maxExpiry = settings.mqtt().maxSessionExpiry();
+        check(problems, maxExpiry.toSeconds() >= 1, "mqtt.max-session-expiry", maxExpiry, "at least 1 s");
         StackSettings.Edge own = settings.edge();
         positive(problems, "edge.publish-timeout", own.publishTimeout());
         positive(problems, "edge.subscribe-timeout", own.subscribeTimeout());
         own.queueMessages().ifPresent(messages -> atLeast(problems, "edge.queue-messages", messages, 1));
         atLeast(problems, "edge.queue-bytes", own.queueBytes(), 0);
-        atLeast(problems, "edge.buffer-bytes", own.bufferBytes(), 0);
+        atLeast(problems, "edge.buffer-bytes", own.bufferBytes().orElse(0L), 0);
+        atLeast(problems, "edge.session-bytes", own.sessionBytes().orElse(0L), 0);
         atLeast(problems, "edge.retained-bytes", own.retainedBytes().orElse(0L), 0);
         own.locationMaxAge().ifPresent(age -> positive(problems, "edge.location-max-age", age));
         if (!problems.isEmpty()) {
@@ -93,6 +99,26 @@ public record EdgeConfig(
     /** Returns the settings whose names begin with {@code edge.}. */
     public StackSettings.Edge edgeSettings() {
         return settings.edge();
+    }
+
+    /** Returns {@code edge.session-bytes} or its default. */
+    public long sessionBytes() {
+        return settings.edge().sessionBytes().orElse(HeapPlan.SESSIONS.bytes());
+    }
+
+    /** Returns {@code edge.retained-bytes} or its default. */
+    public long retainedBytes() {
+        return settings.edge().retainedBytes().orElse(HeapPlan.RETAINED_MESSAGES.bytes());
+    }
+
+    /** Returns {@code edge.buffer-bytes} or its default. */
+    public long bufferBytes() {
+        return settings.edge().bufferBytes().orElse(HeapPlan.QUEUES.bytes());
+    }
+
+    /** Returns {@code mqtt.max-session-expiry} in seconds. */
+    public long maxExpirySeconds() {
+        return settings.mqtt().maxSessionExpiry().toSeconds();
     }
 
     /**

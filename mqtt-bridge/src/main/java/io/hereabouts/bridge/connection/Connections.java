@@ -311,6 +311,7 @@ public final class Connections implements AutoCloseable {
         }
         transport.accept(
                 sessionPresent,
+                config.maxExpirySeconds(),
                 publisher,
                 publishes,
                 new InboundSubscriptions(

@@ -61,9 +61,12 @@ public interface Transport {
     /**
      * Sends a successful CONNACK, and from then on passes the client's packets to {@code publishes} and
      * {@code subscriptions}. Reading pauses while backpressure applies to {@code publisher}.
+     *
+     * @param maxExpirySeconds the Session Expiry Interval for the CONNACK, if the client has asked for a longer one
      */
     void accept(
             boolean sessionPresent,
+            long maxExpirySeconds,
             Backpressure.Publisher publisher,
             PublishIntake publishes,
             SubscribeIntake subscriptions);

@@ -77,6 +77,9 @@ public final class Outbox {
     /** The memory that {@link QueueLimits} has charged for {@link #waiting}. */
     long chargedQueueBytes;
 
+    /** The number of copies in the {@link #window} that {@link QueueLimits} has charged. */
+    int chargedInFlight;
+
     private final Outboxes outboxes;
     private final QueueLimits limits;
     private final Events events;
@@ -131,7 +134,7 @@ public final class Outbox {
         if (transmitter == null) {
             return;
         }
-        transmitter.flush();
+        transmitter.close();
         transmitter = null;
         while (qos0.size() > 0) {
             countDrop(qos0.remove(), DropReason.OFFLINE);
@@ -200,6 +203,10 @@ public final class Outbox {
         if (transmitter != null && hasNextQos0()) {
             transmitter.holdUntilStored(qos0.head());
         }
+    }
+
+    boolean mayWidenWindow() {
+        return limits.mayWidenWindow(this);
     }
 
     /** Returns whether a QoS 1 or 2 copy is queued and is not held back by a placeholder. */

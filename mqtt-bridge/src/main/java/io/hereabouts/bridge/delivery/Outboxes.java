@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +67,7 @@ public final class Outboxes {
     final SharedBudget payloads;
 
     private final SharedBudget queues;
+    private final SharedBudget unwritten = new SharedBudget(HeapPlan.UNWRITTEN_PACKETS.bytes());
     private final QueueLimits limits;
     private final PublishPackets packets;
     private final MessageLoader loader;
@@ -79,6 +82,7 @@ public final class Outboxes {
     private final Set<String> needingCursor = new HashSet<>();
     private final List<Outbox> watched = new ArrayList<>();
     private final List<PacketWriter> unflushed = new ArrayList<>();
+    private final Set<Outbox> awaitingMemory = new LinkedHashSet<>();
     private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
@@ -101,8 +105,8 @@ public final class Outboxes {
         this.events = fanOut.events();
         this.slowClients = config.edgeSettings().slowClients();
         this.maxInFlight = config.tuning().window();
-        this.payloads = new SharedBudget(config.edgeSettings().bufferBytes());
-        this.queues = new SharedBudget(config.edgeSettings().bufferBytes());
+        this.payloads = new SharedBudget(config.bufferBytes());
+        this.queues = new SharedBudget(config.bufferBytes());
         this.limits = new QueueLimits(config, queues);
         this.packets = new PublishPackets(fanOut, config.names(), metrics);
         this.loader = new MessageLoader(logs);
@@ -115,7 +119,8 @@ public final class Outboxes {
     }
 
     Transmitter newTransmitter(Outbox outbox, Link link, Outbox.@Nullable Storage storage, long now) {
-        return new Transmitter(outbox, link, storage, new PacketWriter(link, outbox, this), packets, maxInFlight, now);
+        var writer = new PacketWriter(link, outbox, this, unwritten);
+        return new Transmitter(outbox, link, storage, writer, packets, maxInFlight, now);
     }
 
     /** Returns the time in milliseconds since 1970. */
@@ -195,6 +200,17 @@ public final class Outboxes {
         byClient.values().stream()
                 .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
                 .forEach(Outbox::countPossibleLoss);
+    }
+
+    void retryLater(Outbox outbox) {
+        awaitingMemory.add(outbox);
+    }
+
+    /** Resumes the outboxes that found no memory for their next packet. Must be called at each tick. */
+    public void retry() {
+        List<Outbox> due = List.copyOf(awaitingMemory);
+        awaitingMemory.clear();
+        due.forEach(Outbox::resume);
     }
 
     void flushLater(PacketWriter writer) {

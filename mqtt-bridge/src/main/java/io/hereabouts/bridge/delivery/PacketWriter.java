@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.runtime.SharedBudget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,25 +18,44 @@ final class PacketWriter {
 
     private static final long REPORT_BYTES = 64L << 10;
 
+    /** The bytes that may wait for the socket without being charged to the budget. */
+    private static final long OWN_BYTES = 2 * REPORT_BYTES;
+
     private final Link link;
     private final Outbox outbox;
     private final Outboxes outboxes;
+    private final SharedBudget budget;
     private List<Outbound> batch = new ArrayList<>();
     private long unwrittenBytes;
     private long unreportedBytes;
+    private boolean isClosed;
 
     /**
      * @param outbox is resumed when the link has written packets
      * @param outboxes flushes the writer at the end of the current task
+     * @param budget the memory for the unwritten packets of all connections
      */
-    PacketWriter(Link link, Outbox outbox, Outboxes outboxes) {
+    PacketWriter(Link link, Outbox outbox, Outboxes outboxes, SharedBudget budget) {
         this.link = link;
         this.outbox = outbox;
         this.outboxes = outboxes;
+        this.budget = budget;
     }
 
     boolean isFull() {
         return unwrittenBytes >= MAX_UNWRITTEN_BYTES;
+    }
+
+    /**
+     * Returns whether there is memory to write the copy. If not, the outbox is resumed later. Each connection encodes a
+     * packet of its own, so a message of 1 MB for 2,000 clients would otherwise take 2 GB at once.
+     */
+    boolean hasMemoryOrRetry(Copy copy) {
+        if (unwrittenBytes + copy.ref.loadedBytes() <= OWN_BYTES || budget.available(outbox.user) > 0) {
+            return true;
+        }
+        outboxes.retryLater(outbox);
+        return false;
     }
 
     /** Returns whether the packet is within the client's Maximum Packet Size. */
@@ -50,7 +70,7 @@ final class PacketWriter {
             outboxes.flushLater(this);
         }
         batch.add(packet);
-        unwrittenBytes += bytes;
+        addUnwritten(bytes);
         unreportedBytes += bytes;
     }
 
@@ -67,8 +87,25 @@ final class PacketWriter {
         }
         unreportedBytes = 0;
         link.send(packets, () -> {
-            unwrittenBytes -= bytes;
-            outbox.resume();
+            if (!isClosed) {
+                addUnwritten(-bytes);
+                outbox.resume();
+            }
         });
+    }
+
+    /** Sends the last batch, and refunds the memory of a connection that has ended. */
+    void close() {
+        flush();
+        addUnwritten(-unwrittenBytes);
+        isClosed = true;
+    }
+
+    private void addUnwritten(long bytes) {
+        long charge = Math.max(OWN_BYTES, unwrittenBytes + bytes) - Math.max(OWN_BYTES, unwrittenBytes);
+        unwrittenBytes += bytes;
+        if (charge != 0) {
+            budget.add(outbox.user, charge);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * memory for {@link Payloads}. An empty queue always takes a copy. Owned by the edge loop.
  */
 final class QueueLimits {
+
+    /** The number of copies that each send window may have without being charged for them. */
+    private static final int OWN_IN_FLIGHT = 4;
+
+    /** The memory for unacknowledged copies, which a session keeps even while it is offline. */
+    private final SharedBudget windows = new SharedBudget(HeapPlan.SEND_WINDOWS.bytes());
 
     private final SharedBudget budget;
     private final int maxMessages;
@@ -35,14 +42,24 @@ final class QueueLimits {
         this.discardsOldest = settings.queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST;
     }
 
-    /** Charges the current size of the outbox's queue for QoS 1 and 2 to its user. */
+    /** Charges the current size of the outbox's queue for QoS 1 and 2, and of its send window, to its user. */
     void charge(Outbox outbox) {
         long bytes = outbox.waiting.bytes();
         if (bytes != outbox.chargedQueueBytes) {
             budget.add(outbox.user, bytes - outbox.chargedQueueBytes);
             outbox.chargedQueueBytes = bytes;
         }
+        int inFlight = Math.max(0, outbox.window.size() - OWN_IN_FLIGHT);
+        if (inFlight != outbox.chargedInFlight) {
+            windows.add(outbox.user, (long) CopyQueue.COPY_BYTES * (inFlight - outbox.chargedInFlight));
+            outbox.chargedInFlight = inFlight;
+        }
         longestQueues.update(outbox);
+    }
+
+    /** Returns whether there is memory for one more copy in the outbox's send window. */
+    boolean mayWidenWindow(Outbox outbox) {
+        return outbox.window.size() < OWN_IN_FLIGHT || windows.available(outbox.user) > 0;
     }
 
     /** Makes space for a new copy of QoS 0, like {@link #makeSpace}. */

@@ -83,6 +83,10 @@ final class Transmitter {
         writer.flush();
     }
 
+    void close() {
+        writer.close();
+    }
+
     /**
      * Moves the next queued copy into the send window, or drops that copy if it has expired. Returns false if nothing
      * could be done, because no copy is ready, the window is full, or the payload must be loaded first.
@@ -91,6 +95,9 @@ final class Transmitter {
         CopyQueue waiting = outbox.waiting;
         Copy copy = waiting.peek();
         if (copy == null || !outbox.hasNextWaiting() || window.size() >= maxInFlight) {
+            return false;
+        }
+        if (!outbox.mayWidenWindow() || !hasMemoryToSend(copy)) {
             return false;
         }
         // The last copy of a page is loaded even if it has expired. Other tasks run during that read, so that dropping
@@ -120,7 +127,7 @@ final class Transmitter {
      */
     private boolean sendDue(long now) {
         Copy copy = window.nextDue();
-        if (copy == null || copy.storing) {
+        if (copy == null || copy.storing || (copy.state != Copy.State.RECEIVED && !hasMemoryToSend(copy))) {
             return false;
         }
         if (copy.needsLoading()) {
@@ -151,8 +158,17 @@ final class Transmitter {
         return true;
     }
 
+    /** Returns whether a copy of QoS 1 or 2 can be written. If not, the copy keeps its payload only if that fits. */
+    private boolean hasMemoryToSend(Copy copy) {
+        boolean hasMemory = writer.hasMemoryOrRetry(copy);
+        if (!hasMemory && payloads.available() < 0) {
+            payloads.free(copy);
+        }
+        return hasMemory;
+    }
+
     private boolean sendQos0(long now) {
-        if (!outbox.hasNextQos0() || outbox.qos0.head().storing) {
+        if (!outbox.hasNextQos0() || outbox.qos0.head().storing || !writer.hasMemoryOrRetry(outbox.qos0.head())) {
             return false;
         }
         Copy copy = outbox.qos0.remove();

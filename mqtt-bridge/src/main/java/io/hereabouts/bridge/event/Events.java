@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.event;
 
+import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Events implements SubscriptionTable.DetectionListener {
 
     /** The limit on the memory for the event state of all sessions. */
-    public static final long MAX_BYTES = 256L << 20;
+    public static final long MAX_BYTES = HeapPlan.EVENT_STATE.bytes();
 
     /**
      * The event state of a session in the form that is stored in Kafka.

@@ -296,6 +296,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     @Override
     public void accept(
             boolean sessionPresent,
+            long maxExpirySeconds,
             Backpressure.Publisher publisher,
             PublishIntake publishes,
             SubscribeIntake subscriptions) {
@@ -322,7 +323,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             channel.pipeline().remove(UnauthenticatedBytes.class);
             // The CONNACK of MQTT 3.1 has no Session Present flag.
             boolean isPresent = sessionPresent && !agreed.protocol().version().equals("3.1");
-            writer.connack(isPresent, agreed.assignedId(), framer.maxPacketBytes());
+            Long shortenedExpiry = expirySeconds > maxExpirySeconds ? maxExpirySeconds : null;
+            writer.connack(isPresent, agreed.assignedId(), shortenedExpiry, framer.maxPacketBytes());
             writer.flush();
             framer.pause(false);
             memory.chargeTo(publisher.user());

@@ -4,6 +4,7 @@ import static io.netty.handler.codec.mqtt.MqttProperties.ASSIGNED_CLIENT_IDENTIF
 import static io.netty.handler.codec.mqtt.MqttProperties.MAXIMUM_PACKET_SIZE;
 import static io.netty.handler.codec.mqtt.MqttProperties.REASON_STRING;
 import static io.netty.handler.codec.mqtt.MqttProperties.RECEIVE_MAXIMUM;
+import static io.netty.handler.codec.mqtt.MqttProperties.SESSION_EXPIRY_INTERVAL;
 import static io.netty.handler.codec.mqtt.MqttProperties.TOPIC_ALIAS_MAXIMUM;
 
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -135,15 +136,23 @@ final class ConnectionWriter {
 
     /** Returns whether the client's Maximum Packet Size allows a successful CONNACK. */
     boolean fitsConnack(@Nullable String assignedId) {
-        return fits(2, CONNACK_PROPERTY_BYTES + (assignedId == null ? 0 : STRING_PROPERTY_BYTES + assignedId.length()));
+        return fits(2, connackPropertyBytes(assignedId));
+    }
+
+    private static int connackPropertyBytes(@Nullable String assignedId) {
+        return CONNACK_PROPERTY_BYTES + (assignedId == null ? 0 : STRING_PROPERTY_BYTES + assignedId.length());
     }
 
     /** Writes a successful CONNACK, with the limits that the edge sets for the client. */
-    void connack(boolean sessionPresent, @Nullable String assignedId, int maxInboundBytes) {
+    void connack(
+            boolean sessionPresent, @Nullable String assignedId, @Nullable Long expirySeconds, int maxInboundBytes) {
         var properties = new MqttProperties();
         properties.add(new IntegerProperty(RECEIVE_MAXIMUM, EdgeConfig.RECEIVE_MAXIMUM));
         properties.add(new IntegerProperty(TOPIC_ALIAS_MAXIMUM, TopicAliases.MAXIMUM));
         properties.add(new IntegerProperty(MAXIMUM_PACKET_SIZE, maxInboundBytes));
+        if (expirySeconds != null && fits(2, connackPropertyBytes(assignedId) + Byte.BYTES + Integer.BYTES)) {
+            properties.add(new IntegerProperty(SESSION_EXPIRY_INTERVAL, expirySeconds.intValue()));
+        }
         if (assignedId != null) {
             properties.add(new StringProperty(ASSIGNED_CLIENT_IDENTIFIER, assignedId));
         }

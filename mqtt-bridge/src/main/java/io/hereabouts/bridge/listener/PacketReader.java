@@ -18,6 +18,7 @@ import static io.netty.handler.codec.mqtt.MqttProperties.SUBSCRIPTION_IDENTIFIER
 import static io.netty.handler.codec.mqtt.MqttProperties.TOPIC_ALIAS;
 import static io.netty.handler.codec.mqtt.MqttProperties.WILL_DELAY_INTERVAL;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
@@ -68,6 +69,7 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
     private static final int MAX_PACKETS_IN_FLIGHT = 65_535;
     private static final long LARGEST_PACKET_BYTES = 268_435_460L;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
+
     private static final int FIRST_ERROR_CODE = 0x80;
 
     /** The estimated memory of a decoded packet, topic filter or user property, apart from its text. */
@@ -145,6 +147,11 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
         Integer problemInformation = properties.flag(REQUEST_PROBLEM_INFORMATION, "Request Problem Information");
         boolean hasMqtt3Session = chosen.isMqtt3() && !header.isCleanSession();
         String client = PacketProperties.requireValid(payload.clientIdentifier(), "client id");
+        if (ByteBufUtil.utf8Bytes(client) > EdgeConfig.MAX_CLIENT_ID_BYTES) {
+            throw new InvalidPacketException(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "the client id exceeds the limit of " + EdgeConfig.MAX_CLIENT_ID_BYTES + " bytes");
+        }
         if (client.isEmpty() && hasMqtt3Session) {
             throw new InvalidPacketException(
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "a session without Clean Session needs a client id");

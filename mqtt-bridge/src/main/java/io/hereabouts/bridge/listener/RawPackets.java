@@ -25,6 +25,7 @@ import static io.netty.handler.codec.mqtt.MqttProperties.WILL_DELAY_INTERVAL;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.DecodedSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.nio.charset.StandardCharsets;
@@ -35,9 +36,6 @@ import java.nio.charset.StandardCharsets;
  * linear in the size of the packet. Stateless.
  */
 final class RawPackets {
-
-    /** Decoding a user property takes up to 20 times its size in memory, and a CONNECT is not authenticated yet. */
-    static final int MAX_CONNECT_USER_PROPERTIES = 1_000;
 
     private static final int FLAGS = 0x0F;
     private static final int DUP = 0x08;
@@ -214,11 +212,11 @@ final class RawPackets {
             seen |= 1L << id;
             skipValue(properties, id);
         }
-        if (userProperties > MAX_CONNECT_USER_PROPERTIES && (section == Section.CONNECT || section == Section.WILL)) {
+        if (userProperties > DecodedSize.MAX_SENT_USER_PROPERTIES) {
             throw new InvalidPacketException(
                     ReasonCode.PACKET_TOO_LARGE,
                     section.text + " has " + userProperties + " user properties, the limit is "
-                            + MAX_CONNECT_USER_PROPERTIES);
+                            + DecodedSize.MAX_SENT_USER_PROPERTIES);
         }
     }
 

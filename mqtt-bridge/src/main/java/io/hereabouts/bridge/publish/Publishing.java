@@ -11,6 +11,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.record.DecodedSize;
 import io.hereabouts.schemas.record.Framing;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +59,7 @@ public final class Publishing {
     /** The memory limit for QoS 2 publications that wait for Kafka; the default size of a producer's buffer. */
     private static final long MAX_QOS_2_BYTES = 32L << 20;
 
-    /** The estimated memory of a waiting publication, in addition to its encoded size. */
+    /** The estimated memory of a waiting publication, in addition to its content. */
     private static final int WAITING_BYTES = 512;
 
     private final SharedBudget unstoredQos2 = new SharedBudget(MAX_QOS_2_BYTES);
@@ -258,8 +259,8 @@ public final class Publishing {
                                         .setPublicationId(id)
                                         .build(),
                         /* isWill= */ false));
-        int bytes = Framing.encode(publication).length + WAITING_BYTES;
-        if (!unstoredQos2.tryAdd(user, bytes)) {
+        int bytes = DecodedSize.of(publication, Framing.encode(publication).length) + WAITING_BYTES;
+        if (!session.hasMemoryFor(packetId) || !unstoredQos2.tryAdd(user, bytes)) {
             return CompletableFuture.failedFuture(new TimeoutException("the buffer for QoS 2 is full"));
         }
         return reservingRetained(user, key, publication, write)

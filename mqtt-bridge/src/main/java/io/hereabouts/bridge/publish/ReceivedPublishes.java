@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,7 +66,11 @@ public final class ReceivedPublishes {
         }
     }
 
+    /** The number of packet ids that a session may keep even if the memory for sessions is full. */
+    private static final int OWN_PACKET_IDS = 4;
+
     private final LongSupplier kafkaTime;
+    private final BooleanSupplier hasMemory;
     private final Executor whenStored;
     private final Map<Integer, Entry> byPacketId = new LinkedHashMap<>(2);
     private CompletableFuture<Void> lastRelease = DONE;
@@ -78,8 +83,11 @@ public final class ReceivedPublishes {
      * @param whenStored runs each task after Kafka has stored the session in the state that it had when the task was
      *     submitted. Tasks run in order.
      * @param kafkaTime returns a recent log append time, in milliseconds since 1970; called on any thread
+     * @param hasMemory tells whether memory for sessions is left; called on any thread
      */
-    public ReceivedPublishes(List<ReceivedPublish> stored, Executor whenStored, LongSupplier kafkaTime) {
+    public ReceivedPublishes(
+            List<ReceivedPublish> stored, Executor whenStored, LongSupplier kafkaTime, BooleanSupplier hasMemory) {
+        this.hasMemory = hasMemory;
         this.kafkaTime = kafkaTime;
         this.whenStored = whenStored;
         stored.forEach(each -> byPacketId.put(
@@ -95,6 +103,14 @@ public final class ReceivedPublishes {
      */
     public synchronized void forgetRestored() {
         byPacketId.values().removeIf(entry -> entry.isRestored);
+    }
+
+    /** Returns whether the session may keep this packet id. The ids of a persistent session outlive the connection. */
+    synchronized boolean hasMemoryFor(int packetId) {
+        return !persistent
+                || byPacketId.size() < OWN_PACKET_IDS
+                || byPacketId.containsKey(packetId)
+                || hasMemory.getAsBoolean();
     }
 
     /** Returns whether any publication is in doubt, so that a resent PUBLISH could not be answered correctly. */

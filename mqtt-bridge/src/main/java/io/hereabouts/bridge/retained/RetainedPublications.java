@@ -33,18 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
-    /**
-     * The default retained memory for each device. It is enough for a payload of 1,000 bytes, even if all devices
-     * belong to one user and so must fit into that user's share.
-     */
-    private static final long BYTES_PER_DEVICE = 2_048;
-
-    /**
-     * The least number of devices that the default retained memory is sized for. An edge with few connections still
-     * needs that much, because it also keeps the retained messages of all other edges.
-     */
-    private static final int MIN_DEVICES = 100_000;
-
     private final EdgeConfig config;
     private final Admin admin;
     private final Supplier<Generations> generations;
@@ -65,7 +53,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             SubscriptionTable subscriptions,
             Outboxes outboxes,
             FanOut fanOut) {
-        RetainedTable table = new RetainedTable(maxBytes(config));
+        RetainedTable table = new RetainedTable(config.retainedBytes());
         this.config = config;
         this.admin = admin;
         this.generations = generations;
@@ -77,17 +65,6 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
         metrics.gauge("hereabouts.edge.retained.bytes", table::bytes);
-    }
-
-    /**
-     * Returns the memory limit for retained messages: {@code edge.retained-bytes} if it is set. The default is enough
-     * for one message from each of {@code mqtt.max-connections} devices.
-     */
-    static long maxBytes(EdgeConfig config) {
-        return config.edgeSettings()
-                .retainedBytes()
-                .orElse(BYTES_PER_DEVICE
-                        * Math.max(MIN_DEVICES, config.listeners().maxConnections()));
     }
 
     /** Returns the writer for publications with RETAIN. Thread-safe. */

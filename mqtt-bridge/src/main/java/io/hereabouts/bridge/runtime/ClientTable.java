@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -33,9 +34,21 @@ public final class ClientTable {
     private final Map<String, ClientAttributes> byClient = new HashMap<>();
     private final Map<String, Abort> aborted = new HashMap<>();
     private final ClientLocations locations;
+    private final SharedBudget memory;
 
+    /** Creates a table whose {@link #memory} has the default size. */
     public ClientTable(ClientLocations locations) {
+        this(locations, HeapPlan.SESSIONS.bytes());
+    }
+
+    public ClientTable(ClientLocations locations, long maxBytes) {
         this.locations = locations;
+        this.memory = new SharedBudget(maxBytes);
+    }
+
+    /** Returns the budget of {@code edge.session-bytes}, to which sessions, subscriptions and wills are charged. */
+    public SharedBudget memory() {
+        return memory;
     }
 
     public ClientLocations locations() {

@@ -72,6 +72,11 @@ public final class SharedBudget {
         return used;
     }
 
+    /** Returns the amount that a user has in use; the total for null. */
+    public synchronized long usedBy(@Nullable String user) {
+        return user == null ? used : byUser.getOrDefault(user, 0L);
+    }
+
     private long excessOf(long own) {
         return Math.max(0, own - shareOf(limit));
     }

@@ -35,6 +35,12 @@ public interface ClientConnection extends Link {
         String aclDigest() {
             return admission == null ? "" : admission.getAclDigest();
         }
+
+        /** Returns the user whose share of memory the session takes; null without a security file. */
+        @Nullable
+        String chargedUser() {
+            return admission == null ? user : admission.getUser();
+        }
     }
 
     /**

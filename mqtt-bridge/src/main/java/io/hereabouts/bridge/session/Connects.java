@@ -46,6 +46,9 @@ final class Connects {
         final ClientConnection connection;
         final long deadline;
 
+        /** Whether the connection asks for a persistent session, and its client id had none on any edge. */
+        final boolean addsSession;
+
         /**
          * The session claim that the connection waits for; null while this edge is still handing the client's earlier
          * session over to another edge.
@@ -56,9 +59,10 @@ final class Connects {
         /** The number of discarded messages of the client's revoked session, which its new session reports as lost. */
         int lost;
 
-        Pending(ClientConnection connection, long deadline) {
+        Pending(ClientConnection connection, long deadline, boolean addsSession) {
             this.connection = connection;
             this.deadline = deadline;
+            this.addsSession = addsSession;
         }
     }
 
@@ -66,6 +70,7 @@ final class Connects {
     private final HandOver handOver;
     private final SessionLifecycle lifecycle;
     private final Wills wills;
+    private final SessionBudget budget;
     private final SessionWriter writer;
     private final StoredSessions registry;
     private final Subscriptions subscriptions;
@@ -90,6 +95,7 @@ final class Connects {
             HandOver handOver,
             SessionLifecycle lifecycle,
             Wills wills,
+            SessionBudget budget,
             SessionWriter writer,
             StoredSessions registry,
             Subscriptions subscriptions,
@@ -101,6 +107,7 @@ final class Connects {
         this.handOver = handOver;
         this.lifecycle = lifecycle;
         this.wills = wills;
+        this.budget = budget;
         this.writer = writer;
         this.registry = registry;
         this.subscriptions = subscriptions;
@@ -112,17 +119,25 @@ final class Connects {
 
     /**
      * Adds a connection that waits for its CONNACK. Refuses it instead if the client id belongs to another user, Kafka
-     * is down, or there is no memory for its will. The client must have no other connection at this edge.
+     * is down, or there is no memory for its session or will. The client must have no other connection at this edge.
      */
     void add(ClientConnection connection) {
         ClientConnection.Request request = connection.request();
+        boolean addsSession = request.expirySeconds() > 0 && !hasPersistentSession(request.client());
         if (claims.belongsToAnother(request.client(), request.identity().user())) {
             refuseUser(connection);
         } else if (kafkaDown.getAsBoolean()) {
             refuseUnavailable(connection, "Kafka does not answer, try again later");
-        } else if (!refuseIfWillDoesNotFit(connection)) {
-            pending.put(request.client(), new Pending(connection, monotonic.millis() + timeoutMillis));
+        } else if (!refuseIfFull(connection, addsSession)) {
+            pending.put(request.client(), new Pending(connection, monotonic.millis() + timeoutMillis, addsSession));
         }
+    }
+
+    private boolean hasPersistentSession(String client) {
+        return claims.session(client).isPresent()
+                || registry.session(client, "")
+                        .filter(stored -> stored.cursor().getExpiryInterval() > 0)
+                        .isPresent();
     }
 
     /** Returns the client's connection if it is waiting for its CONNACK. */
@@ -187,9 +202,9 @@ final class Connects {
     private void takeSession(OwnClaim own, Pending next) {
         ClientConnection connection = next.connection;
         ClientConnection.Request request = connection.request();
-        // The memory for wills is checked again, because other connections may have used it up while this connection
+        // The memory is checked again, because other connections may have used it up while this connection
         // waited for its claim.
-        if (refuseIfWillDoesNotFit(connection)) {
+        if (refuseIfFull(connection, next.addsSession)) {
             remove(own.client);
             return;
         }
@@ -309,15 +324,23 @@ final class Connects {
         }
     }
 
-    private boolean refuseIfWillDoesNotFit(ClientConnection connection) {
-        ClientWill will = connection.request().will();
+    private boolean refuseIfFull(ClientConnection connection, boolean addsSession) {
+        ClientConnection.Request request = connection.request();
+        if (addsSession && !budget.admits(request.client(), request.identity().chargedUser())) {
+            connection.refuse(
+                    "many_sessions",
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "another persistent session would exceed edge.session-bytes, or the user's share of it");
+            return true;
+        }
+        ClientWill will = request.will();
         if (will == null || wills.hasCapacity(will)) {
             return false;
         }
         connection.refuse(
                 "will_buffer_full",
                 ReasonCode.QUOTA_EXCEEDED,
-                "the memory limit for wills of this edge or this user is reached, try again later");
+                "the will would exceed edge.session-bytes, or the user's share of it");
         return true;
     }
 

@@ -12,6 +12,9 @@ final class Session {
     final String aclDigest;
     long expirySeconds;
 
+    /** The memory that {@link SessionBudget} has charged for this session. */
+    long chargedBytes;
+
     /**
      * The Session Expiry Interval, in seconds, from before the current CONNECT; 0 for a new session. This interval
      * applies again if the connection ends before its CONNACK.

@@ -72,6 +72,8 @@ final class SessionLifecycle {
     private final Wills wills;
     private final PublicationLookup lookup;
     private final SessionWriter writer;
+    private final SessionBudget budget;
+    private final long maxExpirySeconds;
     private final ClientDirectory directory = new ClientDirectory();
 
     private final Deadlines<OwnClaim> expiries = new Deadlines<>();
@@ -92,7 +94,9 @@ final class SessionLifecycle {
             List<SessionListener> listeners,
             Wills wills,
             PublicationLookup lookup,
-            SessionWriter writer) {
+            SessionWriter writer,
+            SessionBudget budget,
+            long maxExpirySeconds) {
         this.peers = peers;
         this.loop = loop;
         this.clock = clock;
@@ -106,6 +110,8 @@ final class SessionLifecycle {
         this.wills = wills;
         this.lookup = lookup;
         this.writer = writer;
+        this.budget = budget;
+        this.maxExpirySeconds = maxExpirySeconds;
         this.audit = new Audit(clock);
     }
 
@@ -126,10 +132,14 @@ final class SessionLifecycle {
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
         Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
-        Session session = new Session(outbox, new ReceivedPublishes(received, whenStored, peers::kafkaTime), aclDigest);
+        String user = table.userOf(own.client);
+        var publishes = new ReceivedPublishes(
+                received, whenStored, peers::kafkaTime, () -> table.memory().available(user) > 0);
+        Session session = new Session(outbox, publishes, aclDigest);
         if (!received.isEmpty()) {
             outbox.onPossibleLoss(session.received::forgetRestored);
         }
+        budget.charge(own.client, user, session);
         own.session = session;
         directory.opened(own.client, own.claim.getUser());
         return session;
@@ -144,9 +154,9 @@ final class SessionLifecycle {
     void restore(OwnClaim own, StoredClaim stored, SessionCursor cursor, boolean resumable) {
         long now = clock.millis();
         long disconnectedAt = peers.registry().disconnectedAt(stored, cursor, now);
+        long expirySeconds = Math.min(cursor.getExpiryInterval(), maxExpirySeconds);
         Outbox outbox = decode(stored, cursor.getQueue());
-        boolean resumes =
-                resumable && outbox != null && !Session.isExpired(disconnectedAt, cursor.getExpiryInterval(), now);
+        boolean resumes = resumable && outbox != null && !Session.isExpired(disconnectedAt, expirySeconds, now);
         // The location is restored first, because a will is published at the client's last location.
         StoredLocation location = cursor.getLocation();
         if (location != null && Location.isValid(location.getLon(), location.getLat())) {
@@ -159,13 +169,13 @@ final class SessionLifecycle {
                     will,
                     wasPublished(will, stored, cursor),
                     disconnectedAt,
-                    resumes ? cursor.getExpiryInterval() : 0,
+                    resumes ? expirySeconds : 0,
                     now);
         }
         if (outbox != null && resumes) {
             identify(own, stored.admission());
             Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
-            session.expirySeconds = cursor.getExpiryInterval();
+            session.expirySeconds = expirySeconds;
             session.disconnectedAt = disconnectedAt;
             expiries.put(own, session.expiresAt());
             own.apply(Transition.RESTORE);
@@ -269,7 +279,7 @@ final class SessionLifecycle {
         expiries.remove(own);
         table.admit(own.client, identity.admission());
         session.expiryBeforeConnect = session.expirySeconds;
-        session.expirySeconds = request.expirySeconds();
+        session.expirySeconds = Math.min(request.expirySeconds(), maxExpirySeconds);
         session.received.persistent(session.isPersistent());
         wills.connected(own.client, new WillOwner(own), request.will());
         writer.changed(own);
@@ -294,7 +304,8 @@ final class SessionLifecycle {
      *
      * @param normal whether the client sent a DISCONNECT with reason 0x00
      */
-    void detach(OwnClaim own, Session session, boolean normal, long expirySeconds) {
+    void detach(OwnClaim own, Session session, boolean normal, long requestedExpirySeconds) {
+        long expirySeconds = Math.min(requestedExpirySeconds, maxExpirySeconds);
         if (own.state() != SessionState.ONLINE) {
             wills.refused(own.client);
         } else if (normal) {
@@ -313,6 +324,7 @@ final class SessionLifecycle {
         session.connection = null;
         session.disconnectedAt = clock.millis();
         expiries.put(own, session.expiresAt());
+        budget.charge(own.client, table.userOf(own.client), session);
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
         session.outbox.disconnected();
@@ -373,6 +385,7 @@ final class SessionLifecycle {
     }
 
     private void remove(OwnClaim own) {
+        budget.refund(table.userOf(own.client), Objects.requireNonNull(own.session));
         own.session = null;
         expiries.remove(own);
         directory.removed(own.client);

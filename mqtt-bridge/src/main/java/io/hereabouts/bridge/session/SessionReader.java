@@ -18,6 +18,7 @@ final class SessionReader {
     private final Rounds rounds;
     private final HeldInterests held;
     private final SessionTransfer transfer;
+    private final SessionBudget budget;
 
     SessionReader(
             Peers peers,
@@ -25,13 +26,15 @@ final class SessionReader {
             SessionWriter writer,
             Rounds rounds,
             HeldInterests held,
-            SessionTransfer transfer) {
+            SessionTransfer transfer,
+            SessionBudget budget) {
         this.peers = peers;
         this.coordinator = coordinator;
         this.writer = writer;
         this.rounds = rounds;
         this.held = held;
         this.transfer = transfer;
+        this.budget = budget;
     }
 
     /**
@@ -39,12 +42,13 @@ final class SessionReader {
      * {@link #read}, and after the {@link SessionStore} has been read to its end.
      */
     void recover() {
+        budget.load(peers.registry());
         List.copyOf(peers.registry().clients()).forEach(coordinator::recover);
         writer.schedule();
     }
 
     void read(ConsumerRecord<byte[], byte[]> record) {
-        SessionKey key = peers.registry().apply(record).orElse(null);
+        SessionKey key = peers.registry().apply(record, budget).orElse(null);
         if (key == null) {
             return;
         }

@@ -65,7 +65,8 @@ public final class Sessions {
         StoredSessions registry = peers.registry();
         this.deliveries = deliveries;
         this.claims = new OwnClaims(peers, store.run(), clock);
-        this.wills = new Wills(willPublisher, metrics);
+        this.wills = new Wills(willPublisher, metrics, table.memory());
+        var budget = new SessionBudget(peers.self(), table.memory());
         var held = new HeldInterests(peers, monotonic, subscriptions);
         var orphans = new OrphanedPages(peers.self(), store.run(), outboxes.orphans());
         var checkpoints = new Checkpoints(peers, store.run(), deliveries, outboxes, shared);
@@ -85,7 +86,9 @@ public final class Sessions {
                 listeners,
                 wills,
                 lookup,
-                writer);
+                writer,
+                budget,
+                config.maxExpirySeconds());
         var handOver = new HandOver(peers, monotonic, metrics, claims, lifecycle, wills, held, writer);
         Duration timeout = config.edgeSettings().publishTimeout();
         var connects = new Connects(
@@ -93,6 +96,7 @@ public final class Sessions {
                 handOver,
                 lifecycle,
                 wills,
+                budget,
                 writer,
                 registry,
                 subscriptions,
@@ -105,7 +109,7 @@ public final class Sessions {
                 new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);
         var adoption = new Adoption(peers, clock, config.tuning().adoptAfter());
         this.rounds = new Rounds(peers, coordinator, writer, checkpoints, adoption);
-        this.reader = new SessionReader(peers, coordinator, writer, rounds, held, transfer);
+        this.reader = new SessionReader(peers, coordinator, writer, rounds, held, transfer, budget);
         this.storage = new SessionStorage(claims, table, wills, writer);
         this.directory = lifecycle.directory();
     }

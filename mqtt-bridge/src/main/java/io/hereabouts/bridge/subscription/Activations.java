@@ -43,8 +43,8 @@ public final class Activations implements SessionListener {
 
     private static final long MAX_CLIENT_BYTES = 32L << 20;
 
-    private static final String EDGE_FULL = "the edge's subscriptions would take more than "
-            + (SubscriptionTable.MAX_BYTES >> 20) + " MiB, or exceed the user's share of that limit";
+    private static final String EDGE_FULL =
+            "the subscription would exceed edge.session-bytes, or the user's share of it";
 
     private final Interests interests;
     private final KnownGroups groups;
@@ -154,10 +154,11 @@ public final class Activations implements SessionListener {
         if (own > MAX_CLIENT_BYTES) {
             return Optional.of("the client's subscriptions would take more than " + (MAX_CLIENT_BYTES >> 20) + " MiB");
         }
-        if (!table.memory.tryAdd(sessions.userOf(wanted.client()), more)) {
+        long reserved = more + (replaced == null ? SubscriptionTable.ENTRY_BYTES : 0);
+        if (!table.memory.tryAdd(sessions.userOf(wanted.client()), reserved)) {
             return Optional.of(EDGE_FULL);
         }
-        pending.reservedBytes = more;
+        pending.reservedBytes = reserved;
         return Optional.empty();
     }
 

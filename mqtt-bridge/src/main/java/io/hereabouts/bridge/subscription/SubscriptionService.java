@@ -123,7 +123,6 @@ public final class SubscriptionService {
         loop.every(EdgeLoop.SWEEP, () -> table.retainAreas(this::needsArea));
         metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", table::size);
         metrics.sampledGauge(loop, "hereabouts.edge.located", locations::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.subscription.bytes", table::bytes);
     }
 
     /** Returns null if the client has no location. Must be called on the edge loop. */

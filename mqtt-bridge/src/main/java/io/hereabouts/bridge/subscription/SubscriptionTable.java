@@ -37,7 +37,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionTable {
 
-    static final long MAX_BYTES = 256L << 20;
+    /**
+     * The estimated memory of a subscription in addition to {@link Subscription#bytes}: its entries in this table, its
+     * stored record and its interest. It includes the router's copy of the interest, which in {@code up} has the same heap.
+     */
+    public static final int ENTRY_BYTES = 1_400;
 
     /**
      * A listener for the subscriptions to events. {@link #forEachCandidate} does not return such subscriptions, so the
@@ -82,8 +86,8 @@ public final class SubscriptionTable {
     private final Set<String> fieldEdges = new HashSet<>();
     private final Map<NeighborhoodId, Area> resolvedAreas = new HashMap<>();
 
-    /** The memory budget, in bytes, for all active and pending subscriptions and their resolved areas. */
-    final SharedBudget memory = new SharedBudget(MAX_BYTES);
+    /** The budget to which all active and pending subscriptions and their resolved areas are charged, in bytes. */
+    final SharedBudget memory;
 
     /** For each resolved area, the user who is charged for its memory: the first user who requested the area. */
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
@@ -98,13 +102,15 @@ public final class SubscriptionTable {
     private int size;
 
     public SubscriptionTable(ClientLocations locations) {
-        this(locations, Subscription::handle, client -> null);
+        this(locations, Subscription::handle, client -> null, new SharedBudget(Long.MAX_VALUE));
     }
 
     SubscriptionTable(
             ClientLocations locations,
             ToLongFunction<Subscription> handles,
-            Function<String, @Nullable String> userOf) {
+            Function<String, @Nullable String> userOf,
+            SharedBudget memory) {
+        this.memory = memory;
         this.userOf = userOf;
         this.locations = locations;
         this.handles = handles;
@@ -349,11 +355,6 @@ public final class SubscriptionTable {
         }
     }
 
-    /** Returns the estimated memory of all subscriptions, in bytes. */
-    long bytes() {
-        return memory.used();
-    }
-
     /** Returns the estimated memory of one client's subscriptions, in bytes. */
     long bytes(String client) {
         return bytesOf.getOrDefault(client, 0L);
@@ -361,7 +362,7 @@ public final class SubscriptionTable {
 
     private void account(Subscription subscription, int sign) {
         long delta = sign * subscription.bytes();
-        memory.add(userOf.apply(subscription.client()), delta);
+        memory.add(userOf.apply(subscription.client()), delta + (long) sign * ENTRY_BYTES);
         bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
     }
 

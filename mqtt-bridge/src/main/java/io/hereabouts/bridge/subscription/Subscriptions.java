@@ -50,7 +50,8 @@ public final class Subscriptions {
     public Subscriptions(Interests interests, ClientTable sessions) {
         this.edge = interests.edge();
         this.interests = interests;
-        this.table = new SubscriptionTable(sessions.locations(), Subscription::handle, sessions::userOf);
+        this.table =
+                new SubscriptionTable(sessions.locations(), Subscription::handle, sessions::userOf, sessions.memory());
     }
 
     public SubscriptionTable table() {

@@ -57,8 +57,11 @@ public final class Wills {
         void willPublished();
     }
 
-    /** The memory limit for the wills of all clients together. */
-    private static final long MAX_BYTES = 64L << 20;
+    /**
+     * The memory of a will with about 300 bytes of content. A will up to this size is never refused, because the devices
+     * of existing sessions could otherwise not connect while the memory for sessions is full.
+     */
+    private static final long SMALL_BYTES = 1_500;
 
     private static final CompletableFuture<Boolean> NOT_PUBLISHED = CompletableFuture.completedFuture(false);
 
@@ -98,16 +101,17 @@ public final class Wills {
     private final EdgeMetrics metrics;
     private final Map<String, List<Entry>> byClient = new HashMap<>();
     private final Deadlines<Entry> delayed = new Deadlines<>();
-    private final SharedBudget memory = new SharedBudget(MAX_BYTES);
+    private final SharedBudget memory;
 
-    public Wills(Publisher publisher, EdgeMetrics metrics) {
+    public Wills(Publisher publisher, EdgeMetrics metrics, SharedBudget memory) {
+        this.memory = memory;
         this.publisher = publisher;
         this.metrics = metrics;
     }
 
-    /** Returns whether the will fits into its user's share of the memory for wills. */
+    /** Returns whether the will is small, or fits into its user's share of the memory for sessions. */
     public boolean hasCapacity(ClientWill will) {
-        return will.bytes() <= memory.available(will.user());
+        return will.bytes() <= Math.max(SMALL_BYTES, memory.available(will.user()));
     }
 
     /** Publishes the client's delayed will if the delay is over, without waiting for the next {@link #tick}. */

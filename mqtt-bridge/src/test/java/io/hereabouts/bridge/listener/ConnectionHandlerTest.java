@@ -15,6 +15,7 @@ import io.hereabouts.bridge.BufferLeaks;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.DecodedSize;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Arrays;
@@ -87,13 +88,29 @@ class ConnectionHandlerTest {
     @Test
     void shouldLimitTheUserPropertiesOfAConnect() {
         String property = "user-property 'k' 'v' ";
-        int limit = RawPackets.MAX_CONNECT_USER_PROPERTIES;
+        int limit = DecodedSize.MAX_SENT_USER_PROPERTIES;
         ScriptedConnection within = edge.open(connect("c", 0, property.repeat(limit)));
         ScriptedConnection beyond = edge.open(connect("c", 0, property.repeat(limit + 1)));
 
         assertThat(within.connectPacket().properties().all()).hasSize(limit);
         assertThat(beyond.events()).isEmpty();
         assertThat(beyond.written()).containsExactly("CONNACK PACKET_TOO_LARGE");
+    }
+
+    @Test
+    void shouldLimitTheUserPropertiesOfAPublish() {
+        String properties = "user-property 'k' 'v' ".repeat(DecodedSize.MAX_SENT_USER_PROPERTIES + 1);
+
+        ScriptedConnection client = edge.accepted(connect("c")).send(bytes("PUBLISH { 't' { " + properties + "} }"));
+
+        assertThat(client.written()).endsWith("DISCONNECT PACKET_TOO_LARGE");
+    }
+
+    @Test
+    void shouldLimitTheBytesOfAClientId() {
+        assertThat(edge.open(connect("c".repeat(512))).connectPacket().client()).hasSize(512);
+        assertThat(edge.open(connect("c".repeat(511) + "é")).written())
+                .containsExactly("CONNACK CLIENT_IDENTIFIER_NOT_VALID");
     }
 
     @Test

@@ -80,7 +80,7 @@ final class ScriptedConnection implements Transport.Listener, PublishIntake, Sub
     }
 
     ScriptedConnection accept() {
-        transport().accept(/* sessionPresent= */ false, publisher, this, this);
+        transport().accept(/* sessionPresent= */ false, /* maxExpirySeconds= */ Long.MAX_VALUE, publisher, this, this);
         socket.runEventLoop();
         return this;
     }

@@ -18,6 +18,22 @@ class ReceivedPublishesTest {
     private final ReceivedPublishes received = persistent(List.of());
 
     @Test
+    void shouldKeepOnlyAFewPacketIdsOfAPersistentSessionWithoutMemory() {
+        var full = new ReceivedPublishes(List.of(), Runnable::run, () -> 7, () -> false);
+        full.persistent(true);
+        for (int packetId = 1; packetId <= 4; packetId++) {
+            assertThat(full.hasMemoryFor(packetId)).isTrue();
+            full.accept(packetId, "key", "id", id -> CompletableFuture.completedFuture(null))
+                    .join();
+        }
+
+        assertThat(full.hasMemoryFor(5)).isFalse();
+        assertThat(full.hasMemoryFor(4)).as("a resent PUBLISH").isTrue();
+        full.release(1).join();
+        assertThat(full.hasMemoryFor(5)).isTrue();
+    }
+
+    @Test
     void shouldStoreThePacketIdBeforeTheWriteAndItsRemovalBeforeThePubcomp() {
         CompletableFuture<Void> pubrec = accept(received, 1, "a");
         assertThat(written).isEmpty();
@@ -121,7 +137,7 @@ class ReceivedPublishesTest {
     }
 
     private ReceivedPublishes persistent(List<ReceivedPublish> stored) {
-        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add, () -> 7);
+        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add, () -> 7, () -> true);
         publishes.persistent(true);
         return publishes;
     }

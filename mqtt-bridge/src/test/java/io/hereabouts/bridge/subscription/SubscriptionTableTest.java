@@ -5,6 +5,7 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,11 @@ class SubscriptionTableTest {
 
     @Test
     void shouldNotTakeDeliveriesOfOneForThoseOfAnother() {
-        SubscriptionTable table =
-                new SubscriptionTable(new ClientLocations(Optional.empty()), subscription -> 1, client -> null);
+        SubscriptionTable table = new SubscriptionTable(
+                new ClientLocations(Optional.empty()),
+                subscription -> 1,
+                client -> null,
+                new SharedBudget(Long.MAX_VALUE));
         table.put(wanted("c", "a/#", "id", "a"));
         assertThat(table.hasHandleCollision(wanted("d", "b", "x", "a"))).isFalse();
         assertThat(table.hasHandleCollision(wanted("d", "b", "x", "b"))).isTrue();

@@ -32,7 +32,7 @@ class SubscriptionsTest {
     private static final long TIMEOUT = 15_000;
 
     private final RequestLog requests = new RequestLog();
-    private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
+    private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()), 256L << 20);
     private final List<String> log = requests.log;
     private final Interests interests = new Interests(EdgeId.of("e"), requests, List.of(1), RETRY, 0);
     private final Subscriptions subscriptions = new Subscriptions(interests, sessions);
@@ -406,8 +406,9 @@ class SubscriptionsTest {
         assertThat(log).last().isEqualTo("ready other");
 
         IntStream.range(0, 1_400).forEach(i -> endSession("c" + i));
-        assertThat(subscriptions.table().bytes())
-                .isEqualTo(plain("first", "a").bytes()
+        assertThat(sessions.memory().used())
+                .isEqualTo(2L * SubscriptionTable.ENTRY_BYTES
+                        + plain("first", "a").bytes()
                         + plain("other", "a").with(large).bytes());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.delivery.ScriptedLog;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.StoredAdmission;
@@ -31,7 +32,8 @@ class WillsTest implements Wills.Owner {
                 published.add(will);
                 return kafka;
             },
-            new EdgeMetrics(EdgeId.of("e"), meters));
+            new EdgeMetrics(EdgeId.of("e"), meters),
+            new SharedBudget(64L << 20));
     private Executor commits = Runnable::run;
     private int notifications;
 

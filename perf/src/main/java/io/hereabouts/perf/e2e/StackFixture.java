@@ -175,6 +175,8 @@ final class StackFixture implements AutoCloseable {
         progress.line("starting a second edge");
         Map<String, String> own = new HashMap<>(settings);
         own.put("edge.id", id);
+        // The edge must accept clients in a cluster that has more sessions than this edge could adopt.
+        own.put("edge.session-bytes", String.valueOf(Long.MAX_VALUE));
         own.put("data", directory.path().resolve(id).toString());
         own.putAll(Map.of("mqtt.host", LOOPBACK, "mqtt.port", "0", "http.port", "0"));
         return keep(Processes.edge(own, isExternal));

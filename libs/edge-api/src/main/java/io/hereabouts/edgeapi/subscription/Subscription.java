@@ -12,6 +12,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.Optional;
@@ -25,11 +26,14 @@ import org.jspecify.annotations.Nullable;
 public record Subscription(
         String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
 
-    private static final int LEVEL_BYTES = 100;
+    private static final int LEVEL_BYTES = 400;
     private static final int CIRCLE_BYTES = 2_000;
     private static final int REFERENCE_BYTES = 500;
     private static final int POSITION_BYTES = 200;
     private static final int FILTER_CHARACTER_BYTES = 100;
+
+    /** The bytes for each character of a subscription, whose texts are also in its stored record and in that record's key. */
+    private static final long TEXT_WEIGHT = 4;
 
     // Each character of a topic filter beyond this length counts as LONG_FILTER_WEIGHT bytes of memory, because Kafka
     // and the routers keep a copy of the topic filter for each partition.
@@ -191,20 +195,31 @@ public record Subscription(
 
     /**
      * Returns the estimated memory of the subscription, in bytes. The estimate grows with the levels of the topic
-     * filter, because each level is a node in a topic tree.
+     * filter, because each level is a node in the topic trees of the edge and of the router.
      */
     public long bytes() {
-        int characters = topicFilter.value().length() + share.value().length();
-        return (long) LEVEL_BYTES * topicFilter.levels()
-                + characters
-                + (long) LONG_FILTER_WEIGHT * Math.max(0, characters - LONG_FILTER)
-                + name().orElse("").length()
-                + constraint.descriptor().length()
+        return filterBytes(
+                        topicFilter.levels(),
+                        topicFilter.value().length() + share.value().length())
+                + TEXT_WEIGHT
+                        * (name().orElse("").length() + constraint.descriptor().length())
                 + bytes(constraint.geofence())
                 + (constraint.contentFilter() == null
                         ? 0
                         : (long) FILTER_CHARACTER_BYTES
                                 * constraint.contentFilter().expression().length());
+    }
+
+    /** Estimates the {@link #bytes()} of a stored subscription without the cost of parsing it. */
+    public static long bytes(StoredSubscription stored) {
+        String filter = stored.getTopicFilter();
+        String fence = stored.getGeofence();
+        return filterBytes(parts(filter, '/'), filter.length())
+                + TEXT_WEIGHT
+                        * (stored.getNeighborhoodId().length()
+                                + stored.getDescriptor().length())
+                + (fence.isEmpty() ? 0 : Math.max(CIRCLE_BYTES, POSITION_BYTES * parts(fence, ',')))
+                + (long) FILTER_CHARACTER_BYTES * stored.getContentFilter().length();
     }
 
     /** Returns the estimated memory of a geofence, in bytes; 0 for null. */
@@ -217,5 +232,15 @@ public record Subscription(
         return fence instanceof Polygons polygons
                 ? (long) POSITION_BYTES * polygons.geometry().getNumPoints()
                 : fence == null ? 0 : CIRCLE_BYTES;
+    }
+
+    private static long filterBytes(long levels, long characters) {
+        return LEVEL_BYTES * levels
+                + TEXT_WEIGHT * characters
+                + LONG_FILTER_WEIGHT * Math.max(0, characters - LONG_FILTER);
+    }
+
+    private static long parts(String text, char separator) {
+        return 1 + text.chars().filter(each -> each == separator).count();
     }
 }

@@ -128,6 +128,11 @@ public final class StoredClaim {
         return parts.get(name);
     }
 
+    /** Decodes the part with this name. Returns empty if the part is missing or cannot be decoded. */
+    public <T extends SpecificRecord> Optional<T> part(String name, Class<T> type) {
+        return decode(parts.get(name), type);
+    }
+
     /**
      * Returns the encoded values of the {@code count} parts that are named {@code prefix} followed by a number,
      * starting at the number {@code first}. The result is keyed by that number, and omits missing parts.

@@ -47,6 +47,12 @@ public final class StoredSessions {
      */
     public record Checkpoint(EdgeCheckpoint value, long appendedAt) {}
 
+    /** Keeps a sum over the stored claims up to date. */
+    public interface Observer {
+        /** Called with the sign -1 before a part of the claim is written or deleted, and with +1 afterwards. */
+        void count(StoredClaim claim, String part, int sign);
+    }
+
     private record Upload(long sequence, long appendedAt) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredSessions.class);
@@ -82,6 +88,11 @@ public final class StoredSessions {
      * record cannot be decoded, or if it is the {@linkplain #uploaded upload watermark} of a field edge.
      */
     public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record) {
+        return apply(record, (claim, part, sign) -> {});
+    }
+
+    /** Applies a record like {@link #apply(ConsumerRecord)}, and notifies the observer if the record is about a claim. */
+    public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record, Observer observer) {
         try {
             SessionKey key = SessionKey.parse(record.key());
             if (key.isUpload()) {
@@ -89,7 +100,7 @@ public final class StoredSessions {
                 return Optional.empty();
             }
             if (!key.isCheckpoint()) {
-                apply(key, record.value());
+                apply(key, record.value(), observer);
             } else if (record.value() == null) {
                 checkpoints.remove(key.claim());
             } else {
@@ -103,14 +114,19 @@ public final class StoredSessions {
         }
     }
 
-    private void apply(SessionKey key, byte @Nullable [] value) throws UndecodableException {
+    private void apply(SessionKey key, byte @Nullable [] value, Observer observer) throws UndecodableException {
         String client = key.client();
         boolean isClaim = key.part().equals(SessionKey.CLAIM);
         String ownerBefore = isClaim ? ownerEdge(client) : null;
         StoredClaim claim = find(client, key.claim()).orElseGet(() -> new StoredClaim(client, key.claim()));
         boolean wasEmpty = claim.isEmpty();
         Map<String, Long> neededBefore = claim.needs();
-        claim.apply(key.part(), value);
+        observer.count(claim, key.part(), -1);
+        try {
+            claim.apply(key.part(), value);
+        } finally {
+            observer.count(claim, key.part(), 1);
+        }
         if (!neededBefore.equals(claim.needs())) {
             countNeeds(neededBefore, -1);
             countNeeds(claim.needs(), 1);

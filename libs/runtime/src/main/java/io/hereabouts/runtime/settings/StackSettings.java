@@ -126,6 +126,10 @@ public interface StackSettings {
         @WithDefault("1800000")
         int maxPacket();
 
+        /** The longest time for which the session of an offline client is kept, in any version of MQTT. */
+        @WithDefault("30d")
+        Duration maxSessionExpiry();
+
         /** The maximum number of connected clients, or 0 for as many as the file descriptors allow. */
         @WithDefault("0")
         int maxConnections();
@@ -249,10 +253,15 @@ public interface StackSettings {
 
         /**
          * The memory in bytes for the queued payloads of all clients together. The entries of the queues may use the
-         * same amount again.
+         * same amount again. The default depends on the size of the heap.
          */
-        @WithDefault("268435456")
-        long bufferBytes();
+        Optional<Long> bufferBytes();
+
+        /**
+         * The memory in bytes for the sessions of all edges, with their subscriptions and wills. The default depends on
+         * the size of the heap.
+         */
+        Optional<Long> sessionBytes();
 
         /** The choice of message to drop when a client's queue is full. */
         @WithDefault("discard-new")
@@ -262,7 +271,7 @@ public interface StackSettings {
         @WithDefault("drop")
         SlowClients slowClients();
 
-        /** The memory in bytes for retained messages. The default depends on {@code mqtt.max-connections}. */
+        /** The memory in bytes for retained messages. The default depends on the size of the heap. */
         Optional<Long> retainedBytes();
 
         /**

@@ -1,0 +1,113 @@
+package io.hereabouts.bridge.session;
+
+import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.avro.StoredSubscription;
+import io.hereabouts.schemas.avro.Will;
+import io.hereabouts.schemas.kafka.SessionKey;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges sessions to {@code edge.session-bytes}, and decides whether another persistent session fits.
+ *
+ * <p>The sessions of other edges count as much as if this edge served them, so that the last running edge can adopt all
+ * sessions. Their memory is estimated from their records in the Kafka topic {@code sessions}. The subscriptions and wills
+ * of this edge are charged by the features that hold them. A stored session is always loaded, even beyond the budget.
+ * Confined to the edge loop.
+ */
+final class SessionBudget implements StoredSessions.Observer {
+
+    /** The estimated memory of an offline session without subscriptions, including its stored records. */
+    private static final long SESSION_BYTES = 2_700;
+
+    private static final long CLIENT_ID_CHARACTER_BYTES = 6;
+
+    /** The estimated memory of a QoS 2 PUBLISH for which the client has not sent the PUBREL. */
+    private static final long UNRELEASED_BYTES = 250;
+
+    /**
+     * New persistent sessions must leave one byte free for this many bytes in use. Existing sessions and clients without
+     * a persistent session can then still subscribe and set wills.
+     */
+    private static final int HEADROOM_DIVISOR = 7;
+
+    private final String edge;
+    private final SharedBudget memory;
+
+    SessionBudget(EdgeId edge, SharedBudget memory) {
+        this.edge = edge.value();
+        this.memory = memory;
+    }
+
+    /** Returns whether the user may begin another persistent session. The user is null without a security file. */
+    boolean admits(String client, @Nullable String user) {
+        return sessionBytes(client) + memory.usedBy(user) / HEADROOM_DIVISOR <= memory.available(user);
+    }
+
+    /** Charges the current size of a session of this edge, in place of its earlier size. */
+    void charge(String client, @Nullable String user, Session session) {
+        refund(user, session);
+        session.chargedBytes = sessionBytes(client)
+                + UNRELEASED_BYTES * session.received.toList().size();
+        memory.add(user, session.chargedBytes);
+    }
+
+    void refund(@Nullable String user, Session session) {
+        memory.add(user, -session.chargedBytes);
+    }
+
+    /** Charges the sessions that other edges had stored when this edge started. */
+    void load(StoredSessions registry) {
+        for (String client : registry.clients()) {
+            registry.records(client).forEach(claim -> count(claim, SessionKey.CLAIM, 1));
+        }
+    }
+
+    @Override
+    public void count(StoredClaim claim, String part, int sign) {
+        if (claim.isOrphan() || claim.edge().equals(edge)) {
+            return;
+        }
+        // These two parts determine the user, so a change of either moves the whole charge.
+        long bytes = part.equals(SessionKey.CLAIM) || part.equals(SessionKey.ADMISSION)
+                ? claim.keys().stream()
+                        .mapToLong(key -> partBytes(claim, key.part()))
+                        .sum()
+                : partBytes(claim, part);
+        if (bytes != 0) {
+            memory.add(userOf(claim), sign * bytes);
+        }
+    }
+
+    /** Returns the user of a stored session. An unknown user counts as anonymous. */
+    private static String userOf(StoredClaim claim) {
+        StoredAdmission admission = claim.admission();
+        return admission == null ? Objects.toString(claim.claim().getUser(), "") : admission.getUser();
+    }
+
+    private static long partBytes(StoredClaim claim, String part) {
+        if (part.startsWith(SessionKey.SUBSCRIPTION_PREFIX)) {
+            return claim.part(part, StoredSubscription.class)
+                    .map(stored -> SubscriptionTable.ENTRY_BYTES + Subscription.bytes(stored))
+                    .orElse(0L);
+        }
+        if (part.startsWith(SessionKey.WILL_PREFIX)) {
+            return claim.part(part, Will.class)
+                    .flatMap(ClientWill::decode)
+                    .map(ClientWill::bytes)
+                    .orElse(0L);
+        }
+        return part.equals(SessionKey.CLAIM) ? sessionBytes(claim.client()) : 0;
+    }
+
+    private static long sessionBytes(String client) {
+        return SESSION_BYTES + CLIENT_ID_CHARACTER_BYTES * client.length();
+    }
+}
