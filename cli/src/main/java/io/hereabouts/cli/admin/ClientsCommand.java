@@ -1,7 +1,9 @@
 package io.hereabouts.cli.admin;
 
+import io.hereabouts.cli.common.Plural;
 import io.hereabouts.edgeapi.admin.ClientInfo;
 import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.runtime.http.Paging;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,8 +20,13 @@ import picocli.CommandLine.Parameters;
 /** The command {@code clients}, which asks the edges over HTTP about the sessions of their MQTT clients. */
 @Command(
         name = "clients",
-        description = "Lists, shows and disconnects MQTT clients.",
-        subcommands = {ClientsCommand.ListAll.class, ClientsCommand.Show.class, ClientsCommand.Disconnect.class},
+        description = "Lists, shows and disconnects MQTT clients, and deletes sessions.",
+        subcommands = {
+            ClientsCommand.ListAll.class,
+            ClientsCommand.Show.class,
+            ClientsCommand.Disconnect.class,
+            ClientsCommand.Prune.class
+        },
         footer = {"hereabouts clients list", "hereabouts clients show display-7"})
 public final class ClientsCommand {
 
@@ -116,6 +124,44 @@ public final class ClientsCommand {
                     new Done(client, endSession),
                     List.of((endSession ? "ended the session of " : "disconnected ") + client),
                     true);
+        }
+    }
+
+    @Command(
+            name = "prune",
+            description = {
+                "Deletes offline sessions by user, prefix or age.",
+                "A session is deleted with its subscriptions and queued messages if it meets all the given conditions."
+                        + " The exit code is 1 if an edge does not answer."
+            },
+            footer = {
+                "hereabouts clients prune --offline-for 7d --dry-run",
+                "hereabouts clients prune --of-user lamps --prefix esp-"
+            })
+    static final class Prune extends EdgeQuery {
+
+        @Option(names = "--of-user", paramLabel = "USER", description = "only the sessions of this user")
+        private @Nullable String user;
+
+        @Option(names = "--prefix", paramLabel = "TEXT", description = "only client ids that begin with this text")
+        private String prefix = "";
+
+        @Option(
+                names = "--offline-for",
+                paramLabel = "DURATION",
+                description = "only clients that have been offline for at least this long, such as 2h or 7d")
+        private @Nullable String offlineFor;
+
+        @Option(names = "--dry-run", description = "count the sessions, and delete nothing")
+        private boolean dryRun;
+
+        @Override
+        int ask(Edges edges, Findings findings) {
+            Pruning.Result result = edges.prune(Pruning.of(user, prefix, offlineFor, dryRun));
+            result.unreachable()
+                    .forEach((edge, why) -> findings.warn("edge " + edge + " may have more such sessions: " + why));
+            String line = (dryRun ? "would delete " : "deleted ") + Plural.of(result.sessions(), "session", "sessions");
+            return findings.report(result, List.of(line), result.unreachable().isEmpty());
         }
     }
 

@@ -16,6 +16,7 @@ import io.hereabouts.edgeapi.admin.Diagnosis;
 import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.EdgePage;
 import io.hereabouts.edgeapi.admin.EdgeSummary;
+import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.admin.Unrecognized;
 import io.hereabouts.edgeapi.security.Audit;
@@ -113,6 +114,11 @@ public final class EdgeRoutes {
         endpoint.serve(
                 "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));
         endpoint.serve("DELETE", "/clients", ofClient, route((caller, query) -> disconnect(caller, query, true)));
+        endpoint.serve(
+                "POST",
+                "/clients/prune",
+                List.of("edge", "user", "prefix", "offline-for", "dry-run", "after"),
+                route(this::prune));
     }
 
     private Route route(Handler handler) {
@@ -218,6 +224,22 @@ public final class EdgeRoutes {
                 Audit.quoted(client),
                 Audit.quoted(caller.user().orElse("")));
         return null;
+    }
+
+    private Pruning.Batch prune(Caller caller, Map<String, String> query) {
+        caller.require(Permission.ADMINISTER);
+        Pruning pruning = Pruning.parse(query);
+        var pruned = sessions.prune(pruning, query.getOrDefault("after", "")).thenApply(batch -> {
+            if (batch.sessions() > 0 && !pruning.isDryRun()) {
+                AUDIT.warn(
+                        "ended sessions={} selection={} by user={}",
+                        batch.sessions(),
+                        Audit.quoted(pruning.toString()),
+                        Audit.quoted(caller.user().orElse("")));
+            }
+            return batch;
+        });
+        return Futures.await(pruned, TIMEOUT, "delete sessions");
     }
 
     private static String clientId(Map<String, String> query) {

@@ -1,7 +1,10 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.edgeapi.security.Audit;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -26,7 +29,10 @@ public final class ClientDirectory {
      */
     public record Entry(String client, boolean connected, ClientConnection.Remote remote) {}
 
-    private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
+    /** @param next the client id after which the next page begins; null on the last page */
+    record Page(List<Entry> entries, @Nullable String next) {}
+
+    private final NavigableMap<String, Entry> entries = new ConcurrentSkipListMap<>();
 
     ClientDirectory() {}
 
@@ -37,6 +43,21 @@ public final class ClientDirectory {
     /** Returns the entries in the order of their client ids. The stream may miss concurrent changes. */
     public Stream<Entry> all() {
         return entries.values().stream();
+    }
+
+    /**
+     * Returns about {@code limit} entries whose client ids follow the given one, in order. The page continues past the
+     * overlong client ids that version 3.0.0 has stored, because the last id of a page has to fit into a URL.
+     */
+    Page after(String client, int limit) {
+        List<Entry> page = new ArrayList<>();
+        for (Entry entry : entries.tailMap(client, false).values()) {
+            page.add(entry);
+            if (page.size() >= limit && entry.client().length() <= EdgeConfig.MAX_CLIENT_ID_BYTES) {
+                return new Page(page, entry.client());
+            }
+        }
+        return new Page(page, null);
     }
 
     public int sessions() {

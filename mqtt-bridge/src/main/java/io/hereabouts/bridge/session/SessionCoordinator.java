@@ -5,9 +5,12 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.ClientTable.Abort;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,9 @@ import org.slf4j.LoggerFactory;
 final class SessionCoordinator implements OwnClaim.Driver {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCoordinator.class);
+
+    /** The number of sessions that one call of {@link #prune} examines. Deliveries wait during that call. */
+    private static final int PRUNING_BATCH = 500;
 
     private final OwnClaims claims;
     private final SessionLifecycle lifecycle;
@@ -148,6 +154,31 @@ final class SessionCoordinator implements OwnClaim.Driver {
             own.session.revocation = reason;
         }
         return disconnect(client, true, reason);
+    }
+
+    /** Ends the selected sessions among the next batch of client ids; see {@link SessionService#prune}. */
+    Pruning.Batch prune(Pruning pruning, String after, long now) {
+        ClientDirectory.Page batch = lifecycle.directory().after(after, PRUNING_BATCH);
+        List<ClientDirectory.Entry> selected = batch.entries().stream()
+                .filter(each -> isSelected(each, pruning, now))
+                .toList();
+        if (!pruning.isDryRun()) {
+            selected.forEach(each -> disconnect(each.client(), true, "an operator has ended the session"));
+        }
+        return new Pruning.Batch(selected.size(), batch.next());
+    }
+
+    private boolean isSelected(ClientDirectory.Entry entry, Pruning pruning, long now) {
+        OwnClaim own = claims.get(entry.client());
+        if (own == null || own.session == null || own.state() != SessionState.OFFLINE) {
+            return false;
+        }
+        String user = Objects.requireNonNullElse(
+                table.userOf(own.client), entry.remote().user());
+        Duration offline = Duration.ofMillis(Math.max(0, now - own.session.disconnectedAt));
+        return own.client.startsWith(pruning.prefix())
+                && (pruning.user() == null || pruning.user().equals(user))
+                && offline.compareTo(pruning.offlineFor()) >= 0;
     }
 
     private Optional<ClientConnection> connectionOf(String client) {

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,20 @@ public final class SessionService {
     public CompletableFuture<Boolean> disconnect(String client, boolean endsSession) {
         String reason = endsSession ? "an operator has ended the session" : "disconnected by an operator";
         return loop.submit(() -> sessions.coordinator.disconnect(client, endsSession, reason));
+    }
+
+    /**
+     * Ends the offline sessions that an operator has selected, among a batch of the client ids that follow {@code after}.
+     * The result completes when Kafka has stored the deletions.
+     */
+    public CompletableFuture<Pruning.Batch> prune(Pruning pruning, String after) {
+        return loop.compose(() -> {
+            Pruning.Batch batch =
+                    sessions.coordinator.prune(pruning, after, loop.clock().millis());
+            CompletableFuture<Pruning.Batch> stored = new CompletableFuture<>();
+            sessions.writer.afterCommit(() -> stored.complete(batch));
+            return stored;
+        });
     }
 
     /**

@@ -174,10 +174,11 @@ class AdministrationIT {
 
     @Test
     void shouldEndAPageByItsSizeWithoutSkippingToTheNextEdge() throws Exception {
-        String id = "a".repeat(60_000);
+        String id = "aaa";
+        String name = "n".repeat(60_000);
         var large = client(first, id, "ann").connect();
         for (int i = 0; i < 75; i++) {
-            large.subscribe("large/" + i, AT_LEAST_ONCE);
+            large.subscribe("large/" + i, AT_LEAST_ONCE, "content-filter", "true", "geofence-id", name);
         }
         client(second, "later", "ann").connect().subscribe("later", AT_LEAST_ONCE);
 
@@ -287,6 +288,7 @@ class AdministrationIT {
                 "GET /subscriptions",
                 "GET /subscriptions?client=boss",
                 "POST /clients/disconnect?id=boss",
+                "POST /clients/prune?prefix=boss",
                 "DELETE /clients?id=boss")) {
             assertThat(status(secondHttp, request, "")).as(request).isEqualTo(401);
             assertThat(status(secondHttp, request, "ann")).as(request).isEqualTo(403);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * An HTTP client that administers several edges as one cluster. It sends each request to all edges with the caller's
  * credentials, and merges their responses.
  *
- * <p>The methods block for a few seconds at most, and throw {@link HttpStatusException} if an edge refuses the request.
- * Immutable.
+ * <p>The methods block for a few seconds at most for each request, and throw {@link HttpStatusException} if an edge
+ * refuses the request. Immutable.
  */
 public final class Edges {
 
@@ -140,6 +140,27 @@ public final class Edges {
     /** Disconnects a client like {@link #disconnect}, and discards its subscriptions and queued messages. */
     public void endSession(String client) {
         change("DELETE", "/clients", client);
+    }
+
+    /** Deletes offline sessions on all edges, with one request for each batch of sessions. */
+    public Pruning.Result prune(Pruning pruning) {
+        long sessions = 0;
+        Map<String, String> unreachable = new TreeMap<>();
+        for (EdgeClient edge : edges) {
+            String next = "";
+            while (next != null) {
+                Answer answer = edge.send("POST", "/clients/prune", pruning.query(next), authorization)
+                        .join();
+                if (!answer.isOk() && !answer.isRefusal()) {
+                    unreachable.put(edge.name(), answer.body());
+                    break;
+                }
+                Pruning.Batch batch = answer.as(new TypeReference<>() {});
+                sessions += batch.sessions();
+                next = batch.next();
+            }
+        }
+        return new Pruning.Result(sessions, unreachable);
     }
 
     private void change(String method, String path, String client) {
