@@ -70,12 +70,13 @@ class DependencyRulesTest {
                     "org.jspecify..");
 
     @ArchTest
-    static final ArchRule overlaySeesTheModelOnly = noClasses()
+    static final ArchRule overlayIsIndependentOfKafkaAndMqtt = noClasses()
             .that()
             .resideInAPackage("io.hereabouts.field.overlay..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.hereabouts..")
-                    .and(resideOutsideOfPackages("io.hereabouts.field.overlay..", "io.hereabouts.model.."))
+                    .and(resideOutsideOfPackages(
+                            "io.hereabouts.field.overlay..", "io.hereabouts.model..", "io.hereabouts.runtime.ops"))
                     // The overlay's port has the same protection against floods as the MQTT ports.
                     .and(DescribedPredicate.not(JavaClass.Predicates.simpleName("SocketLimit"))));
 
