@@ -1,22 +1,27 @@
 package io.hereabouts.system;
 
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static com.hivemq.client.mqtt.datatypes.MqttQos.EXACTLY_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WallClock;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,15 +32,7 @@ class ClockStepIT {
     @Test
     void shouldExitWhenTheClockIsSetBackAndWorkAfterARestart(@TempDir Path directory) throws Exception {
         WallClock clock = new WallClock(directory);
-        Path rules = Files.writeString(
-                directory.resolve("rules.yaml"), "alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}");
-        Jvm up = Jvm.of("up", Hereabouts.class)
-                .small(1_024)
-                .environment(clock.environment())
-                .arguments("up", "--set=topics.partitions=1", "--set=rules.file=" + rules)
-                .arguments("--set=data=" + directory.resolve("data"));
-        List.of("kafka", "mqtt", "http", "console")
-                .forEach(name -> up.arguments("--set=" + name + ".port=" + Ports.free()));
+        Jvm up = up(directory, clock);
 
         try (ChildProcess before = up.start()) {
             assertEventAndState(before, 20, "raised");
@@ -48,6 +45,50 @@ class ClockStepIT {
         try (ChildProcess after = up.start()) {
             assertEventAndState(after, 4, "cleared");
         }
+    }
+
+    @Test
+    @Tag("chaos")
+    void shouldLoseNeitherMessagesNorEventsWhenTheClockStepsAhead(@TempDir Path directory) throws Exception {
+        WallClock clock = new WallClock(directory);
+        try (ChildProcess up = up(directory, clock).start();
+                MqttTestClient van = MqttTestClient.connected(awaitPort(up, "MQTT on"), "van");
+                MqttTestClient office = MqttTestClient.connected(awaitPort(up, "MQTT on"), "office")) {
+            van.subscribe("cargo", EXACTLY_ONCE);
+            office.subscribe("$hereabouts/events/hot/raised", AT_LEAST_ONCE);
+            List<String> sent = new ArrayList<>();
+
+            for (int number = 1; number <= 3_000; number++) {
+                String payload = "{\"celsius\":" + (8 + number) + "}";
+                van.publish("cargo", EXACTLY_ONCE, payload, "entity", "van" + number);
+                sent.add(payload);
+                if (number % 300 == 0) {
+                    clock.step(Duration.ofMinutes(10));
+                }
+            }
+
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(van.payloads()).containsExactlyElementsOf(sent);
+                assertThat(List.copyOf(office.received()).stream()
+                                .map(event -> MqttPackets.propertyValue(event, "entity"))
+                                .distinct()
+                                .count())
+                        .isEqualTo(sent.size());
+            });
+        }
+    }
+
+    private static Jvm up(Path directory, WallClock clock) throws IOException {
+        Path rules = Files.writeString(
+                directory.resolve("rules.yaml"), "alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}");
+        Jvm up = Jvm.of("up", Hereabouts.class)
+                .small(1_024)
+                .environment(clock.environment())
+                .arguments("up", "--set=topics.partitions=1", "--set=rules.file=" + rules)
+                .arguments("--set=data=" + directory.resolve("data"));
+        List.of("kafka", "mqtt", "http", "console")
+                .forEach(name -> up.arguments("--set=" + name + ".port=" + Ports.free()));
+        return up;
     }
 
     private static void assertEventAndState(ChildProcess up, int celsius, String event) {
