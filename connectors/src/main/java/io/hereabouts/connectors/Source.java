@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ final class Source implements Connector, TopicFollower.Task {
         if (publisher.isIdle()) {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             partitions.position();
-            List<ConsumerRecord<byte[], byte[]>> batch = reader.poll();
+            List<ConsumerRecord<byte[], byte[]>> batch = read();
             if (config.rate() > 0) {
                 dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(batch.size()) / config.rate();
             }
@@ -120,6 +121,15 @@ final class Source implements Connector, TopicFollower.Task {
                 ConsumerLag.of(reader.consumer().metrics(), config.topic().name()) > CATCH_UP_LAG;
         publisher.flush(isCatchingUp).forEach(progress::done);
         progress.commitIfDue(System.nanoTime());
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> read() {
+        try {
+            return reader.poll();
+        } catch (OffsetOutOfRangeException e) {
+            reader.continueAfter(e);
+            return List.of();
+        }
     }
 
     @Override

@@ -10,19 +10,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Kafka consumer that reads manually assigned partitions on the caller's thread, either once to their end or
@@ -35,6 +42,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 public final class TopicReader implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TopicReader.class);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration LONG_POLL = Duration.ofSeconds(1);
     private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
@@ -53,6 +61,7 @@ public final class TopicReader implements AutoCloseable {
     private final StallDetector stalls;
     private final Duration timeout;
     private final boolean unfiltered;
+    private final Map<TopicPartition, OffsetAndMetadata> nextOffsets = new HashMap<>();
     private volatile KafkaConsumer<byte[], byte[]> consumer;
     private boolean isLongPolling;
     private Metric fetchTotal;
@@ -176,6 +185,80 @@ public final class TopicReader implements AutoCloseable {
     }
 
     /**
+     * Moves to a stored offset. If the offset has a leader epoch, and Kafka has lost records before the offset, a later
+     * call throws a {@link LogTruncationException}.
+     */
+    public void seek(TopicPartition partition, OffsetAndMetadata offset) {
+        consumer.seek(partition, offset);
+        nextOffsets.put(partition, offset);
+    }
+
+    /** Returns the position in a partition. It has a leader epoch if it results from a poll or from {@link #seek}. */
+    public OffsetAndMetadata position(TopicPartition partition) {
+        long offset = consumer.position(partition);
+        OffsetAndMetadata next = nextOffsets.get(partition);
+        return next != null && next.offset() == offset ? next : new OffsetAndMetadata(offset);
+    }
+
+    /** Returns the leader epoch after the last poll or {@link #seek} in a partition, without contacting Kafka. */
+    public Optional<Integer> leaderEpoch(TopicPartition partition) {
+        return Optional.ofNullable(nextOffsets.get(partition)).flatMap(OffsetAndMetadata::leaderEpoch);
+    }
+
+    /**
+     * Moves the partitions whose position no longer exists, so that no record is skipped. After a log truncation, a
+     * partition continues at the first offset that Kafka uses again (KIP-320), and otherwise at its beginning.
+     *
+     * @return the new positions
+     */
+    public Map<TopicPartition, OffsetAndMetadata> continueAfter(OffsetOutOfRangeException error) {
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        consumer.beginningOffsets(error.partitions())
+                .forEach((partition, beginning) -> positions.put(partition, new OffsetAndMetadata(beginning)));
+        if (error instanceof LogTruncationException truncation) {
+            positions.putAll(truncation.divergentOffsets());
+        }
+        positions.keySet().retainAll(consumer.assignment());
+        positions.forEach((partition, position) -> {
+            LOG.warn(
+                    "{} continues at offset {} of {}, because Kafka has deleted or lost the records at offset {}",
+                    clientId,
+                    position.offset(),
+                    partition,
+                    error.offsetOutOfRangePartitions().get(partition));
+            seek(partition, position);
+        });
+        return positions;
+    }
+
+    /**
+     * Checks an offset that was stored outside Kafka for log truncation. This changes the position of the partition,
+     * which must be assigned.
+     *
+     * @param end the current end offset and leader epoch of the partition
+     * @return the stored offset if Kafka has lost no record before it; otherwise the first offset that Kafka uses
+     *     again, or 0 if that is unknown
+     */
+    public long validate(TopicPartition partition, OffsetAndMetadata stored, ListOffsetsResultInfo end) {
+        int current = end.leaderEpoch().orElse(-1);
+        int epoch = stored.leaderEpoch().orElse(current);
+        if (epoch >= current) {
+            // A Kafka that was restored from a backup can have a lower epoch. The consumer would wait for it forever.
+            return epoch == current && stored.offset() <= end.offset() ? stored.offset() : 0;
+        }
+        // The consumer validates a position only if it knows the partition's leader.
+        var unused = consumer.endOffsets(List.of(partition));
+        seek(partition, stored);
+        try {
+            return consumer.position(partition);
+        } catch (LogTruncationException e) {
+            return Optional.ofNullable(continueAfter(e).get(partition))
+                    .orElseThrow(() -> e)
+                    .offset();
+        }
+    }
+
+    /**
      * Skips the existing records of the assigned partitions. The end offsets are requested at once, so every record
      * that is written after this method returns will be read.
      */
@@ -205,8 +288,8 @@ public final class TopicReader implements AutoCloseable {
         if (!isLongPolling) {
             return;
         }
-        Map<TopicPartition, Long> positions = new HashMap<>();
-        consumer.assignment().forEach(partition -> positions.put(partition, consumer.position(partition)));
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        consumer.assignment().forEach(partition -> positions.put(partition, position(partition)));
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MILLIS);
         // Two open consumers must not have the same client id.
         settings.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId + "-2");
@@ -286,6 +369,7 @@ public final class TopicReader implements AutoCloseable {
         hasPolled = true;
         long begin = System.nanoTime();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
+        nextOffsets.putAll(polled.nextOffsets());
         stalls.progress();
         // A poll does not throw while Kafka is down, so an outage is detected by counting fetch responses. A healthy
         // broker answers every fetch, even if it has no records.

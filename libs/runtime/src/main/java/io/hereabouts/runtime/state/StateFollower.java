@@ -91,6 +91,20 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
     }
 
     private void poll() {
+        try {
+            read();
+        } catch (OffsetOutOfRangeException e) {
+            // No tombstones will arrive for the lost entities, so the table is cleared.
+            LOG.warn("Loading Kafka topic {} again, because it was truncated or recreated", topic);
+            if (isLoaded()) {
+                loaded = new CountDownLatch(1);
+            }
+            ends = null;
+            table.clear();
+        }
+    }
+
+    private void read() {
         if (ends == null) {
             ends = seekToOldestNeeded();
         }
@@ -101,18 +115,7 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
         if (isLoaded()) {
             table.maintain();
         }
-        try {
-            reader.poll().forEach(this::apply);
-        } catch (OffsetOutOfRangeException e) {
-            // The Kafka topic was truncated or recreated. No tombstones will arrive for the lost entities, so the table
-            // is cleared and loaded again.
-            if (isLoaded()) {
-                loaded = new CountDownLatch(1);
-            }
-            ends = null;
-            table.clear();
-            throw e;
-        }
+        reader.poll().forEach(this::apply);
     }
 
     /** Moves the reader to where loading begins, and returns the offsets at which loading ends. */
