@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,10 +38,11 @@ final class BatchWriter {
     /**
      * The records that Kafka has in a partition.
      *
-     * @param end the offset after the last record
+     * @param leaderEpoch the current leader epoch
+     * @param validated the offset to continue at for each checkpoint's position, which is lower after a log truncation
      * @param completeSince the time since which Kafka has deleted no record
      */
-    record Available(long start, long end, Instant completeSince) {}
+    record Available(long start, int leaderEpoch, Map<OffsetAndMetadata, Long> validated, Instant completeSince) {}
 
     /** A point in a partition: all records that Kafka stored before the time are before the offset. */
     record Progress(long offset, Instant time) {}
@@ -82,8 +84,8 @@ final class BatchWriter {
         List<TopicFilter> filters =
                 topic.rules().stream().map(HistoryRule::topic).toList();
         List<Checkpoint> initial = new ArrayList<>();
-        partitions.forEach((partition, log) -> filters.forEach(
-                filter -> initial.add(new Checkpoint(partition, filter, log.start(), log.completeSince()))));
+        partitions.forEach((partition, log) -> filters.forEach(filter -> initial.add(
+                new Checkpoint(partition, filter, log.start(), /* leaderEpoch= */ -1, log.completeSince()))));
         Recording.addMissing(sql, topic.rules());
         Checkpoint.addMissing(sql, topic, initial);
         List<Checkpoint> resumed = new ArrayList<>();
@@ -96,13 +98,19 @@ final class BatchWriter {
         return resumed;
     }
 
-    /** Moves a checkpoint to the oldest available record if Kafka no longer has the checkpoint's offset. */
+    /** Moves a checkpoint to the current leader epoch, and notes a gap if Kafka no longer has its offset. */
     private static Checkpoint moveInto(Available log, Sql sql, RecordedTopic topic, Checkpoint stored)
             throws SQLException {
-        if (stored.offset() >= log.start() && stored.offset() <= log.end()) {
-            return stored;
-        }
-        if (stored.offset() < log.start()) {
+        long offset = log.validated().getOrDefault(stored.position(), stored.offset());
+        Instant watermark = stored.watermark();
+        if (offset < stored.offset()) {
+            LOG.error(
+                    "Kafka has lost the end of {}, so the history of {} may have a gap after {}",
+                    topic.partition(stored.partition()),
+                    stored.filter(),
+                    watermark);
+            stored.storeGap(sql, Instant.now());
+        } else if (stored.offset() < log.start()) {
             LOG.error(
                     "Kafka has deleted {} records of {} before they were recorded for {},"
                             + " so the history has a gap after {}",
@@ -111,8 +119,10 @@ final class BatchWriter {
                     stored.filter(),
                     stored.watermark());
             stored.storeGap(sql, log.completeSince());
+            watermark = log.completeSince();
         }
-        Checkpoint moved = new Checkpoint(stored.partition(), stored.filter(), log.start(), log.completeSince());
+        Checkpoint moved = new Checkpoint(
+                stored.partition(), stored.filter(), Math.max(offset, log.start()), log.leaderEpoch(), watermark);
         return Checkpoint.replace(sql, topic, List.of(stored), old -> moved).get(0);
     }
 
@@ -120,6 +130,13 @@ final class BatchWriter {
     Map<TopicPartition, Long> offsets() {
         return checkpoints.stream()
                 .collect(Collectors.toMap(each -> topic.partition(each.partition()), Checkpoint::offset, Math::min));
+    }
+
+    /** Returns whether the checkpoints of a partition were validated before the given leader epoch began. */
+    boolean predates(int partition, int leaderEpoch) {
+        return checkpoints.stream()
+                .anyMatch(each ->
+                        each.partition() == partition && each.leaderEpoch() >= 0 && each.leaderEpoch() < leaderEpoch);
     }
 
     /** Returns the oldest watermark, or empty if the writer has no partition. */

@@ -5,24 +5,31 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
  * The progress of one topic filter in one partition. A checkpoint is stored in the same transaction as the rows before
  * it, so each record is applied once, even after the database was restored from a backup. Immutable.
  *
  * @param offset the offset of the next record
+ * @param leaderEpoch the partition's leader epoch in which the offset was valid; -1 if it is unknown
  * @param watermark all records that Kafka stored before this time are recorded
  */
-record Checkpoint(int partition, TopicFilter filter, long offset, Instant watermark) {
+record Checkpoint(int partition, TopicFilter filter, long offset, int leaderEpoch, Instant watermark) {
 
     static List<Checkpoint> load(Sql sql, RecordedTopic topic) throws SQLException {
         return sql.list(
-                new Select("topic_partition, topic_filter, next_offset, watermark", "checkpoints")
+                new Select("topic_partition, topic_filter, next_offset, leader_epoch, watermark", "checkpoints")
                         .where("topic_id = ?", topic.id())
                         .then("ORDER BY topic_partition, topic_filter"),
                 row -> new Checkpoint(
-                        row.getInt(1), TopicFilter.parse(row.getString(2)), row.getLong(3), sql.time(row, 4)));
+                        row.getInt(1),
+                        TopicFilter.parse(row.getString(2)),
+                        row.getLong(3),
+                        row.getInt(4),
+                        sql.time(row, 5)));
     }
 
     /** Stores those of the checkpoints whose partition and topic filter have none yet. */
@@ -51,18 +58,30 @@ record Checkpoint(int partition, TopicFilter filter, long offset, Instant waterm
             Sql sql, RecordedTopic topic, List<Checkpoint> expected, UnaryOperator<Checkpoint> change)
             throws SQLException {
         int replaced = sql.batch(
-                "UPDATE checkpoints SET next_offset = ?, watermark = ?"
-                        + " WHERE topic_id = ? AND topic_partition = ? AND topic_filter = ? AND next_offset = ?",
+                "UPDATE checkpoints SET next_offset = ?, leader_epoch = ?, watermark = ?"
+                        + " WHERE topic_id = ? AND topic_partition = ? AND topic_filter = ? AND next_offset = ?"
+                        + " AND leader_epoch = ?",
                 expected,
                 old -> {
                     Checkpoint next = change.apply(old);
                     return List.of(
-                            next.offset, next.watermark, topic.id(), old.partition, old.filter.value(), old.offset);
+                            next.offset,
+                            next.leaderEpoch,
+                            next.watermark,
+                            topic.id(),
+                            old.partition,
+                            old.filter.value(),
+                            old.offset,
+                            old.leaderEpoch);
                 });
         if (replaced < expected.size()) {
             throw new SQLTransactionRollbackException("another recorder has moved a checkpoint");
         }
         return expected.stream().map(change).toList();
+    }
+
+    OffsetAndMetadata position() {
+        return new OffsetAndMetadata(offset, leaderEpoch < 0 ? Optional.empty() : Optional.of(leaderEpoch), "");
     }
 
     /** Notes that the records from this checkpoint up to a time will never be recorded. */
@@ -73,6 +92,10 @@ record Checkpoint(int partition, TopicFilter filter, long offset, Instant waterm
     /** Returns this checkpoint with the greater offset and the later watermark. */
     Checkpoint advancedTo(long nextOffset, Instant time) {
         return new Checkpoint(
-                partition, filter, Math.max(offset, nextOffset), time.isAfter(watermark) ? time : watermark);
+                partition,
+                filter,
+                Math.max(offset, nextOffset),
+                leaderEpoch,
+                time.isAfter(watermark) ? time : watermark);
     }
 }

@@ -126,7 +126,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
     public void onError(RuntimeException error) {
         writer = null;
         // Outages of Kafka are logged by the process, and a deleted Kafka topic ends each partition expansion.
-        if (!(error instanceof RetriableException || error instanceof OffsetOutOfRangeException)) {
+        if (!(error instanceof RetriableException)) {
             monitor.onFailure(error.toString());
         }
     }
@@ -139,6 +139,8 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
             } else {
                 recordBatch(writer);
             }
+        } catch (OffsetOutOfRangeException e) {
+            writer = null;
         } catch (HistoryException e) {
             writer = null;
             if (Thread.interrupted()) {
@@ -150,6 +152,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
             }
             // The consumer keeps polling, so that it stays in its group.
             consumer.pause(consumer.assignment());
+            reader.seekToBeginning(consumer.assignment());
             var unused = reader.poll(RETRY_BACKOFF);
         } catch (KafkaException e) {
             throw e;
@@ -172,7 +175,10 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         commit(resumed.offsets());
     }
 
-    private Map<Integer, Available> available() throws InterruptedException {
+    private Map<Integer, Available> available() throws HistoryException, InterruptedException {
+        // Only the checkpoints are to be validated, and not the consumer's old positions.
+        consumer.assignment().forEach(partition -> reader.seek(partition, new OffsetAndMetadata(0)));
+        List<Checkpoint> stored = database.writeAndGet(sql -> Checkpoint.load(sql, topic));
         long now = System.currentTimeMillis();
         Map<TopicPartition, ListOffsetsResultInfo> firsts = list(OffsetSpec.forTimestamp(0));
         Map<TopicPartition, ListOffsetsResultInfo> starts = list(OffsetSpec.earliest());
@@ -184,7 +190,14 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
             long first = requireNonNull(firsts.get(partition)).timestamp();
             long start = requireNonNull(starts.get(partition)).offset();
             Instant completeSince = Instant.ofEpochMilli(first < 0 ? now : Math.max(first, guaranteed));
-            available.put(partition.partition(), new Available(start, end.offset(), completeSince));
+            Map<OffsetAndMetadata, Long> validated = stored.stream()
+                    .filter(each -> each.partition() == partition.partition())
+                    .map(Checkpoint::position)
+                    .distinct()
+                    .collect(Collectors.toMap(each -> each, each -> reader.validate(partition, each, end)));
+            available.put(
+                    partition.partition(),
+                    new Available(start, end.leaderEpoch().orElse(-1), validated, completeSince));
         });
         return available;
     }
@@ -201,7 +214,15 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         for (TopicPartition partition : consumer.assignment()) {
             // Unlike the offset of the last record, the position also advances past transaction markers.
             long position = consumer.position(partition);
-            boolean isComplete = position >= requireNonNull(ends.get(partition)).offset();
+            ListOffsetsResultInfo end = requireNonNull(ends.get(partition));
+            int epoch = Math.max(
+                    end.leaderEpoch().orElse(-1), reader.leaderEpoch(partition).orElse(-1));
+            if (current.predates(partition.partition(), epoch)) {
+                // A new leader may lack records. The consumer checks its position, but a checkpoint can be ahead of it.
+                writer = null;
+                return;
+            }
+            boolean isComplete = position >= end.offset();
             Progress read = reached.getOrDefault(partition.partition(), new Progress(position, Instant.EPOCH));
             Instant time = isComplete && !isSuperseded.getAsBoolean() ? before : read.time();
             reached.put(partition.partition(), new Progress(position, time));

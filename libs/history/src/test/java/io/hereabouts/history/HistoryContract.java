@@ -593,9 +593,7 @@ abstract class HistoryContract {
 
         private BatchWriter writer(HistoryRule... rules) throws HistoryException {
             var available = new BatchWriter.Available(
-                    start,
-                    records.size(),
-                    Instant.ofEpochMilli(records.get(start).timestamp()));
+                    start, 0, Map.of(), Instant.ofEpochMilli(records.get(start).timestamp()));
             RecordedTopic topic = new RecordedTopic(id, id, 1, "group", List.of(rules));
             return new BatchWriter(database, topic, Map.of(0, available), new Changes(Publications.NAMES), this);
         }
