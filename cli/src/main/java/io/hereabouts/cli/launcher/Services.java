@@ -8,6 +8,7 @@ import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Recorder;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
+import io.hereabouts.runtime.kafka.HangingTransactions;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -60,6 +61,8 @@ final class Services {
     }
 
     WorldSource world(Duration timeout, MeterRegistry metrics) throws WorldUnavailableException, InterruptedException {
+        // A hanging transaction can keep the world model from loading. Each process with a tracker also passes here.
+        started.add(new HangingTransactions(wiring.kafka(), wiring.topics()));
         WorldSource world = started.add(WorldSource.open(wiring.settings(), wiring, metrics, timeout));
         WorldIdentity.of(world.world()).register(wiring);
         health.watch(WorldSource.NAME, world);

@@ -34,7 +34,7 @@ class TransactionMarkerPatchIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String TRANSACTIONAL_ID = "hereabouts.writer";
-    private static final TopicPartition OFFLINE = new TopicPartition("hereabouts.offline", 0);
+    private static final TopicPartition OFFLINE = new TopicPartition("hereabouts.events", 0);
     private static final String DELETED = "hereabouts.deleted";
 
     private final Started started = new Started();
@@ -82,7 +82,7 @@ class TransactionMarkerPatchIT {
                 .asString()
                 .startsWith("FAILED")
                 .endsWith("run: kafka-transactions.sh --bootstrap-server " + coordinator.bootstrapServers()
-                        + " abort --topic hereabouts.offline --partition 0 --start-offset 0");
+                        + " abort --topic hereabouts.events --partition 0 --start-offset 0");
     }
 
     private void startCoordinator(String... commandPrefix) throws Exception {

@@ -1,28 +1,37 @@
 package io.hereabouts.world.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.kafka.TransactionInspector;
 import io.hereabouts.schemas.kafka.ChangeSetHeader;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.world.ChangeSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -45,23 +54,47 @@ public final class WorldWriter implements AutoCloseable {
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
+    /** The number of offsets at the end of a partition in which its last record is searched among the markers. */
+    private static final int LAST_OFFSETS = 8;
+
     private final TopicCatalogue topics;
     private final TopicReader written;
     private final TopicReader committed;
     private final KafkaProducer<byte[], byte[]> producer;
 
     private WorldWriter(KafkaConnection kafka, TopicCatalogue topics) {
+        String transactionalId = transactionalId(kafka, topics);
         this.topics = topics;
         List<TopicPartition> partitions = EntitiesFeed.partitions(topics);
-        this.written =
-                TopicReader.open(kafka.consumer("hereabouts-world-written")).assign(partitions);
+        Map<String, Object> reading = kafka.consumer("hereabouts-world-written");
+        // The request for the end offsets waits behind the reader's last fetch.
+        reading.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
+        this.written = TopicReader.open(reading).assign(partitions);
         this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-world-committed"))
                 .assign(partitions);
         Map<String, Object> settings = kafka.producer("hereabouts-world");
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 4L * TopicCatalogue.MAX_REQUEST_BYTES);
-        settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topics.prefix() + "world");
+        settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
         this.producer = new KafkaProducer<>(settings);
+    }
+
+    /** Returns the id that all writers share. It gets a higher number whenever Kafka has made it unusable. */
+    private static String transactionalId(KafkaConnection kafka, TopicCatalogue topics) {
+        try (var inspector = new TransactionInspector(kafka, "hereabouts-world-transactions", topics)) {
+            String id = topics.prefix() + "world";
+            for (int number = 2; ; number++) {
+                String next = topics.prefix() + "world-" + number;
+                if (!inspector.exists(next) && !inspector.isUnusable(id)) {
+                    return id;
+                }
+                id = next;
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     /**
@@ -78,10 +111,38 @@ public final class WorldWriter implements AutoCloseable {
                     writer.written.consumer().partitionsFor(topics.entities()).size(),
                     topics.entityPartitions());
             writer.producer.initTransactions();
+            writer.skipUsedVersions();
             return writer;
         } catch (RuntimeException e) {
             writer.close();
             throw e;
+        }
+    }
+
+    /**
+     * Writes probes until the sum of the end offsets, which gives the next version, has reached the last version. The
+     * sum is lower if a partition has lost its end. Readers would then apply a new change set before older ones.
+     */
+    private void skipUsedVersions() {
+        Map<TopicPartition, Long> ends = written.endOffsets();
+        written.consumer().beginningOffsets(ends.keySet()).forEach((partition, beginning) -> written.consumer()
+                .seek(partition, Math.max(beginning, requireNonNull(ends.get(partition)) - LAST_OFFSETS)));
+        AtomicLong last = new AtomicLong();
+        written.readToEnd(record -> {
+            try {
+                ChangeSetHeader.of(record.headers())
+                        .ifPresent(header -> last.accumulateAndGet(header.version(), Math::max));
+            } catch (UndecodableException e) {
+                LOG.debug("Skipping a record without a version", e);
+            }
+        });
+        long missing = last.get() - EntitiesFeed.version(ends);
+        if (missing > 0) {
+            producer.beginTransaction();
+            for (long i = 0; i < missing; i++) {
+                var unused = producer.send(new ProducerRecord<>(topics.entities(), 0, Keys.probe(), null));
+            }
+            commit();
         }
     }
 
