@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -139,7 +141,7 @@ final class EventForwarder implements TopicFollower.Task {
         String metadata = status.get().toMetadata();
         Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
         for (TopicPartition partition : reader.consumer().assignment()) {
-            positions.put(partition, new OffsetAndMetadata(reader.consumer().position(partition), metadata));
+            positions.put(partition, positionOf(partition, metadata));
         }
         if (!positions.equals(committed)) {
             try {
@@ -151,6 +153,20 @@ final class EventForwarder implements TopicFollower.Task {
                         e.toString());
             }
         }
+    }
+
+    /** Returns a position with its leader epoch, by which the next consumer detects a log truncation. */
+    private OffsetAndMetadata positionOf(TopicPartition partition, String metadata) {
+        OffsetAndMetadata position = reader.position(partition);
+        if (position.leaderEpoch().isPresent()) {
+            return new OffsetAndMetadata(position.offset(), position.leaderEpoch(), metadata);
+        }
+        // The consumer has read nothing yet, so the epoch of the last commit still applies.
+        OffsetAndMetadata last = committed.get(partition);
+        if (last == null || last.offset() != position.offset()) {
+            last = reader.consumer().committed(Set.of(partition)).get(partition);
+        }
+        return new OffsetAndMetadata(position.offset(), last == null ? Optional.empty() : last.leaderEpoch(), metadata);
     }
 
     @Override

@@ -36,7 +36,8 @@ final class PartitionClocks {
      */
     void observe(int partition, long position, long endOffset, long latest) {
         Pending next = pending.get(partition);
-        if (next != null && position >= next.endOffset) {
+        // After a log truncation, the partition can end before the awaited offset.
+        if (next != null && position >= Math.min(next.endOffset, endOffset)) {
             processed.put(partition, next.time);
             pending.remove(partition);
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -130,6 +131,15 @@ final class PositionFeed implements MovingEntities.Source, HealthCheck, AutoClos
 
         @Override
         public void poll() throws InterruptedException {
+            try {
+                read();
+            } catch (OffsetOutOfRangeException e) {
+                // The positions in memory stay true, even if Kafka has lost their publications.
+                reader.continueAfter(e);
+            }
+        }
+
+        private void read() throws InterruptedException {
             TopicCatalogue current = currentTopics.get();
             if (!isPositioned) {
                 seekBeforeBacklog(groups.oldest(current));

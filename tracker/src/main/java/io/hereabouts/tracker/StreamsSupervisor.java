@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamsSupervisor.class);
+    private static final Duration TRANSACTIONS_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(32);
 
@@ -33,6 +34,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     private final TrackerMetrics metrics;
     private final GenerationsTopic generations;
     private final TrackerGroups groups;
+    private final LocalState local;
     private volatile @Nullable TrackerStreams running;
 
     /** The reason that the readiness check reports while Kafka Streams is not running. */
@@ -44,6 +46,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     private Duration backoff = Duration.ZERO;
 
     private long failedAt = System.nanoTime();
+    private long transactionsCheckedAt = System.nanoTime();
 
     StreamsSupervisor(
             TrackerConfig config,
@@ -56,6 +59,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
         this.metrics = metrics;
         this.generations = generations;
         this.groups = groups;
+        this.local = new LocalState(config, groups);
         metrics.gauge("entities", () -> quota().map(EntityQuota::entities).orElse(0L));
         metrics.gauge("lag", () -> running().map(TrackerStreams::lag).orElse(Double.NaN));
     }
@@ -71,12 +75,16 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     /**
      * Stops Kafka Streams if it has failed or has finished an old generation, and starts it if it should be running.
-     * The caller repeats this periodically. Kafka is contacted only before a start and during a partition expansion.
+     * The caller repeats this periodically.
      */
     void reconcile() throws InterruptedException {
         TrackerStreams streams = running;
         if (streams != null && streams.failure().isPresent()) {
             onFailure(streams.failure().get());
+            running = null;
+            streams.close();
+        } else if (streams != null && needsNewProcessId(streams)) {
+            reason = "is restarting with new transactional ids";
             running = null;
             streams.close();
         } else if (fatal == null && sinceFailure().compareTo(backoff) >= 0) {
@@ -86,6 +94,15 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
                 onFailure(e);
             }
         }
+    }
+
+    private boolean needsNewProcessId(TrackerStreams streams) throws InterruptedException {
+        if (System.nanoTime() - transactionsCheckedAt < TRANSACTIONS_CHECK_INTERVAL.toNanos()) {
+            return false;
+        }
+        boolean isDiscarded = local.discardUnusableProcessId(streams.topics());
+        transactionsCheckedAt = System.nanoTime();
+        return isDiscarded;
     }
 
     private void followGenerations(@Nullable TrackerStreams streams) throws InterruptedException {
@@ -110,6 +127,8 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private void start(TopicCatalogue topics) throws InterruptedException {
         TrackerChangelog.prepare(config.kafka(), topics);
+        local.discardTruncatedStores(topics);
+        local.discardUnusableProcessId(topics);
         long lost = groups.offsets(topics).values().stream()
                 .mapToLong(ConsumerGroups.Offsets::lost)
                 .sum();
@@ -163,6 +182,11 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     @Override
     public void close() {
-        running().ifPresent(TrackerStreams::close);
+        try (local) {
+            running().ifPresent(streams -> {
+                streams.close();
+                local.saveChangelogEnds(streams.topics());
+            });
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -95,15 +96,22 @@ final class TrackerGroups implements AutoCloseable {
     private Map<TopicPartition, ListOffsetsResultInfo> list(TopicCatalogue topics, OffsetSpec spec)
             throws InterruptedException {
         try {
-            return admin.listOffsets(IntStream.range(0, topics.partitions())
-                            .boxed()
-                            .collect(Collectors.toMap(
-                                    each -> new TopicPartition(topics.publications(), each), each -> spec)))
-                    .all()
-                    .get();
+            return request(topics.publications(), topics.partitions(), spec).get();
         } catch (ExecutionException e) {
             throw unchecked(e);
         }
+    }
+
+    /** Requests the end offset and the leader epoch of each partition of the changelog. */
+    Future<Map<TopicPartition, ListOffsetsResultInfo>> changelogEnds(TopicCatalogue topics) {
+        return request(topics.trackerChangelog().name(), topics.partitions(), OffsetSpec.latest());
+    }
+
+    private Future<Map<TopicPartition, ListOffsetsResultInfo>> request(String topic, int partitions, OffsetSpec spec) {
+        return admin.listOffsets(IntStream.range(0, partitions)
+                        .boxed()
+                        .collect(Collectors.toMap(each -> new TopicPartition(topic, each), each -> spec)))
+                .all();
     }
 
     private static KafkaException unchecked(ExecutionException e) {

@@ -55,7 +55,7 @@ final class TrackerTopology {
                         Stores.persistentKeyValueStore(STORE), Serdes.String(), Serdes.ByteArray())
                 .withLoggingEnabled(topics.trackerChangelog().settings());
         return new Topology()
-                .addSource(AutoOffsetReset.earliest(), PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
+                .addSource((AutoOffsetReset) null, PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
                 .addProcessor(TRACK, processor, PUBLICATIONS)
                 .addStateStore(store, TRACK)
                 .addStateStore(CommitHook.builder(), TRACK)
@@ -88,6 +88,9 @@ final class TrackerTopology {
         // A task has only one input, so it never has to wait for another.
         s.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, StreamsConfig.MAX_TASK_IDLE_MS_DISABLED);
 
+        // With this policy, the consumer continues at the divergent offset after a log truncation. With a policy on the
+        // source node, Kafka Streams would instead process the whole partition again.
+        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         // If a tracker is killed, its partitions are assigned to other trackers only after this timeout.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG), 10_000);
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);

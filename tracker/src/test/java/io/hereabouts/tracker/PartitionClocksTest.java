@@ -9,6 +9,14 @@ class PartitionClocksTest {
     private final PartitionClocks clocks = new PartitionClocks();
 
     @Test
+    void shouldNotWaitForAnOffsetThatKafkaHasLost() {
+        clocks.observe(0, 10, 100, 10_000);
+        clocks.observe(0, 50, 50, 20_000);
+
+        assertThat(clocks.processedUntil(0)).isEqualTo(10_000);
+    }
+
+    @Test
     void shouldAdvanceOnlyToAHeartbeatWhosePublicationsAreAllCommitted() {
         clocks.observe(0, 10, 100, 10_000);
         clocks.observe(0, 99, 200, 20_000);

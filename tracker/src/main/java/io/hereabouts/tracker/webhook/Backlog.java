@@ -2,6 +2,7 @@ package io.hereabouts.tracker.webhook;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ final class Backlog {
     /** Whether the consumer is at {@link #loadedUntil}, so that the next event can be loaded. */
     private boolean isLoading = true;
 
+    private int leaderEpoch = -1;
+
     /**
      * Creates an empty backlog.
      *
@@ -42,6 +45,23 @@ final class Backlog {
         this.loadedUntil = offset;
         this.countedUntil = offset;
         this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Notes the leader epoch of the records that are added next. A new leader may have lost the events that were only
+     * counted, so they are counted again.
+     */
+    void onLeaderEpoch(int epoch) {
+        if (epoch > leaderEpoch && isLoading) {
+            countedUntil = loadedUntil;
+            notLoaded = 0;
+        }
+        leaderEpoch = Math.max(leaderEpoch, epoch);
+    }
+
+    /** Returns the highest leader epoch so far. All offsets of this backlog were valid in that epoch. */
+    Optional<Integer> leaderEpoch() {
+        return leaderEpoch < 0 ? Optional.empty() : Optional.of(leaderEpoch);
     }
 
     /** Adds the next event that the consumer has read and the webhook selects. */

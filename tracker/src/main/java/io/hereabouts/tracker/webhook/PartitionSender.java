@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
  * Sends the {@link Backlog} of one partition, one event at a time, which keeps the events of each entity in order. An
@@ -19,7 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class PartitionSender {
 
     /** The offset to commit, with the progress that is committed as its metadata. */
-    record Checkpoint(long offset, WebhookProgress progress) {}
+    record Checkpoint(long offset, Optional<Integer> leaderEpoch, WebhookProgress progress) {}
 
     /** A negative delay makes Failsafe use the backoff. */
     private static final Duration USE_BACKOFF = Duration.ofSeconds(-1);
@@ -62,14 +63,15 @@ final class PartitionSender {
     }
 
     /** Adds the next events that the consumer has read and the webhook selects. */
-    synchronized void add(List<ConsumerRecord<byte[], byte[]>> events) {
+    synchronized void add(List<ConsumerRecord<byte[], byte[]>> events, Optional<Integer> leaderEpoch) {
+        leaderEpoch.ifPresent(backlog::onLeaderEpoch);
         events.forEach(backlog::add);
         sendNext();
     }
 
     /** See {@link Backlog#continueFrom}. */
-    synchronized long continueFrom(long position) {
-        return backlog.continueFrom(position);
+    synchronized OffsetAndMetadata continueFrom(long position) {
+        return new OffsetAndMetadata(backlog.continueFrom(position), backlog.leaderEpoch(), "");
     }
 
     /** See {@link Backlog#needsRecordsBefore}. */
@@ -126,7 +128,9 @@ final class PartitionSender {
     synchronized Checkpoint checkpoint() {
         ConsumerRecord<byte[], byte[]> first = backlog.first();
         return new Checkpoint(
-                backlog.offset(), progress.withBacklog(backlog.size(), first == null ? 0 : first.timestamp()));
+                backlog.offset(),
+                backlog.leaderEpoch(),
+                progress.withBacklog(backlog.size(), first == null ? 0 : first.timestamp()));
     }
 
     /**

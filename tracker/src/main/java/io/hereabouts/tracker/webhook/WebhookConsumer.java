@@ -1,5 +1,7 @@
 package io.hereabouts.tracker.webhook;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.rules.webhook.StoredWebhook;
 import io.hereabouts.rules.webhook.TestEvents;
 import io.hereabouts.rules.webhook.WebhookProgress;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,8 +75,8 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private long committedAt;
 
-    /** The offset after the last record of {@code webhook-tests} that has been handled, or -1. */
-    private long testsOffset = -1;
+    /** The offset after the last record of {@code webhook-tests} that has been handled, if any. */
+    private @Nullable OffsetAndMetadata testsOffset;
 
     WebhookConsumer(
             StoredWebhook webhook,
@@ -115,7 +118,36 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
 
     @Override
     public void poll() {
-        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records = read().stream()
+        try {
+            readAndCommit();
+        } catch (OffsetOutOfRangeException e) {
+            reader.continueAfter(e).forEach((partition, position) -> {
+                PartitionSender sender = senders.get(partition);
+                if (sender != null
+                        && position.offset()
+                                > requireNonNull(e.offsetOutOfRangePartitions().get(partition))) {
+                    sender.skipTo(position.offset());
+                } else if (sender != null) {
+                    rewind(partition, sender, position);
+                }
+            });
+        }
+    }
+
+    /** Replaces a sender after a log truncation, because its backlog has offsets that Kafka uses again. */
+    private void rewind(TopicPartition partition, PartitionSender sender, OffsetAndMetadata divergent) {
+        stop(Set.of(partition), FINISH_TIMEOUT);
+        PartitionSender.Checkpoint sent = sender.checkpoint();
+        startAt(
+                partition,
+                new OffsetAndMetadata(
+                        Math.min(sent.offset(), divergent.offset()),
+                        divergent.leaderEpoch(),
+                        sent.progress().toMetadata()));
+    }
+
+    private void readAndCommit() {
+        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records = reader.poll().stream()
                 .collect(Collectors.groupingBy(record -> new TopicPartition(record.topic(), record.partition())));
         records.getOrDefault(tests, List.of()).forEach(this::answerTest);
         WebhookRule latest = latestRule;
@@ -127,14 +159,18 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
             stopAndCommit(partitions);
         }
         // All records are passed on before the next call to Kafka, which may fail.
-        senders.forEach((partition, sender) -> sender.add(records.getOrDefault(partition, List.of()).stream()
-                .filter(this::isSelected)
-                .toList()));
+        senders.forEach((partition, sender) -> sender.add(
+                records.getOrDefault(partition, List.of()).stream()
+                        .filter(this::isSelected)
+                        .toList(),
+                reader.leaderEpoch(partition)));
         senders.forEach((partition, sender) -> {
             long position = consumer.position(partition);
-            long next = sender.continueFrom(position);
-            if (next != position) {
-                consumer.seek(partition, next);
+            OffsetAndMetadata next = sender.continueFrom(position);
+            if (next.offset() != position) {
+                reader.seek(partition, next);
+                // This validates the position now. Otherwise the partition would miss the next fetch.
+                var unused = consumer.position(partition);
             }
         });
         startPausedPartitions();
@@ -159,18 +195,6 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
         });
     }
 
-    private List<ConsumerRecord<byte[], byte[]>> read() {
-        try {
-            return reader.poll();
-        } catch (OffsetOutOfRangeException e) {
-            consumer.beginningOffsets(e.partitions()).forEach((partition, beginning) -> {
-                Optional.ofNullable(senders.get(partition)).ifPresent(sender -> sender.skipTo(beginning));
-                consumer.seek(partition, beginning);
-            });
-            return List.of();
-        }
-    }
-
     /** Returns whether the webhook sends a record. The event forwarder reports undecodable records. */
     private boolean isSelected(ConsumerRecord<byte[], byte[]> record) {
         try {
@@ -183,7 +207,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
     }
 
     private void answerTest(ConsumerRecord<byte[], byte[]> record) {
-        testsOffset = record.offset() + 1;
+        testsOffset = new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), "");
         boolean isRequest = TestEvents.decode(record)
                 .filter(message ->
                         message.getResult() == null && message.getWebhook().equals(rule.name()))
@@ -208,19 +232,22 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
         if (partitions.isEmpty()) {
             return;
         }
-        int maxBytes = MAX_BYTES / settings.topics().entityPartitions();
-        offsetsOf(partitions).forEach((partition, offset) -> {
-            consumer.seek(partition, offset.offset());
-            if (!partition.equals(tests)) {
-                Backlog backlog = new Backlog(offset.offset(), maxBytes);
-                WebhookProgress progress = WebhookProgress.fromMetadata(offset.metadata());
-                senders.put(partition, new PartitionSender(rule, backlog, progress, transport, monitor));
-            }
-        });
+        offsetsOf(partitions).forEach(this::startAt);
         consumer.resume(partitions);
         // The next commit is delayed until the backlog has been counted.
         committedAt = System.nanoTime();
         committed = Map.of();
+    }
+
+    private void startAt(TopicPartition partition, OffsetAndMetadata offset) {
+        reader.seek(partition, offset);
+        if (!partition.equals(tests)) {
+            Backlog backlog =
+                    new Backlog(offset.offset(), MAX_BYTES / settings.topics().entityPartitions());
+            offset.leaderEpoch().ifPresent(backlog::onLeaderEpoch);
+            WebhookProgress progress = WebhookProgress.fromMetadata(offset.metadata());
+            senders.put(partition, new PartitionSender(rule, backlog, progress, transport, monitor));
+        }
     }
 
     /** Returns the committed offset of each partition, or else the first offset since the webhook was added. */
@@ -246,13 +273,13 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         stopAndCommit(partitions);
-        testsOffset = -1;
+        testsOffset = null;
     }
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
         stop(partitions, Duration.ZERO);
-        testsOffset = -1;
+        testsOffset = null;
     }
 
     private void stopAndCommit(Collection<TopicPartition> partitions) {
@@ -286,11 +313,13 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
                     : checkpoint
                             .progress()
                             .afterFailure(unusable.get(), /* isLasting= */ true, System.currentTimeMillis());
-            offsets.put(sender.getKey(), new OffsetAndMetadata(checkpoint.offset(), progress.toMetadata()));
+            offsets.put(
+                    sender.getKey(),
+                    new OffsetAndMetadata(checkpoint.offset(), checkpoint.leaderEpoch(), progress.toMetadata()));
             sum = sum.plus(progress);
         }
-        if (testsOffset >= 0) {
-            offsets.put(tests, new OffsetAndMetadata(testsOffset));
+        if (testsOffset != null) {
+            offsets.put(tests, testsOffset);
         }
         try {
             if (!offsets.equals(committed)) {

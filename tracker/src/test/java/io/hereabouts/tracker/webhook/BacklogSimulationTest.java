@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,22 @@ class BacklogSimulationTest {
         assertThat(unsent.tailSet(start)).isEmpty();
         assertThat(reportedLost).isGreaterThanOrEqualTo(unsent.size());
         assertThat(reportedLost > 0 && !deletes).isFalse();
+    }
+
+    @Test
+    void shouldNotSkipNewEventsAtOffsetsThatItHasCountedBeforeALogTruncation() {
+        Backlog small = new Backlog(0, 1);
+        LongConsumer add = offset -> small.add(new ConsumerRecord<>("events", 0, offset, new byte[1], new byte[1]));
+        small.onLeaderEpoch(0);
+        add.accept(0);
+        add.accept(99);
+        small.removeFirst();
+        assertThat(small.continueFrom(100)).isOne();
+
+        small.onLeaderEpoch(1);
+        add.accept(5);
+
+        assertThat(small.continueFrom(6)).isEqualTo(6);
     }
 
     @Test
