@@ -28,7 +28,7 @@ public final class RefusalLog {
     private static final Duration MAX_AGE = Duration.ofHours(1);
 
     /** The reasons that apply to all clients at once. The edge logs these conditions, and not each affected client. */
-    private static final Set<String> OUTAGES = Set.of("kafka_down", "journal_full", "stopping");
+    private static final Set<String> OUTAGES = Set.of("kafka_down", "disk_full", "journal_full", "stopping");
 
     /** The sender of a refused packet. The client id and the user name are empty if they are unknown. */
     public record Sender(String client, String user, String address) {}

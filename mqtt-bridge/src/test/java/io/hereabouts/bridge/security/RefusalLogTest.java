@@ -62,4 +62,12 @@ class RefusalLogTest {
                 .matches("[ -~…]{1,500}"));
         assertThat(audit.lines()).isNotEmpty().allMatch(line -> line.matches("[ -~…]{1,500}"));
     }
+
+    @Test
+    void shouldNotReportEachPublisherThatAFullDiskRefuses() {
+        log.refused(new RefusalLog.Sender("lamp", "", "10.0.0.1"), "publish", "disk_full", "");
+
+        assertThat(audit.lines()).isEmpty();
+        assertThat(log.recent()).isEmpty();
+    }
 }
