@@ -38,7 +38,9 @@ import java.util.stream.Collectors;
 final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
-    /** A retained message in encoded form, because the journal charges only that form to {@code edge.retained-bytes}. */
+    /**
+     * A retained message in encoded form, because the journal charges only that form to {@code edge.retained-bytes}.
+     */
     private final class Retained extends RetainedMessage {
         final JournalStore.Row row;
         final RelayedPublication relayed;

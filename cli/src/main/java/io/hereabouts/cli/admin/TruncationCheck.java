@@ -35,7 +35,8 @@ final class TruncationCheck {
     private static String describe(List<LogEnds.Reported> newestFirst) {
         return "acknowledged messages and changes from before "
                 + newestFirst.get(0).time().truncatedTo(ChronoUnit.SECONDS)
-                + " may be lost (see 'Log truncation' in the operations guide), because Kafka has lost the last records of "
+                + " may be lost (see 'Log truncation' in the operations guide),"
+                + " because Kafka has lost the last records of "
                 + newestFirst.stream()
                         .map(each -> each.truncation().toString())
                         .sorted()

@@ -21,7 +21,10 @@ public enum HeapPlan {
     /** The heap that is needed without any client. It is enough for Kafka and the other components of {@code up}. */
     private static final long RESERVED_BYTES = 128L << 20;
 
-    /** The value of {@code -Xmx}. With the parallel collector, {@link Runtime#maxMemory} would differ from start to start. */
+    /**
+     * The value of {@code -Xmx}. With the parallel collector, {@link Runtime#maxMemory} would differ from start to
+     * start.
+     */
     private static final long HEAP_BYTES =
             Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                     .getVMOption("MaxHeapSize")

@@ -193,8 +193,8 @@ public final class Outboxes {
     }
 
     /**
-     * Reports to each affected session that Kafka has deleted or lost records. Sessions that are catching up are skipped,
-     * because {@link CatchUp} detects their gaps.
+     * Reports to each affected session that Kafka has deleted or lost records. Sessions that are catching up are
+     * skipped, because {@link CatchUp} detects their gaps.
      */
     void reportGap(Predicate<Outbox> isAffected) {
         byClient.values().stream()

@@ -98,8 +98,9 @@ public final class ReceivedPublishes {
     }
 
     /**
-     * Frees the packet ids that were restored from Kafka, after Kafka has lost records. The client may have released such
-     * an id long ago, so that its next message with that id would be acknowledged as a duplicate and never published.
+     * Frees the packet ids that were restored from Kafka, after Kafka has lost records. The client may have released
+     * such an id long ago, so that its next message with that id would be acknowledged as a duplicate and never
+     * published.
      */
     public synchronized void forgetRestored() {
         byPacketId.values().removeIf(entry -> entry.isRestored);

@@ -223,9 +223,9 @@ final class RetainedFeed {
     }
 
     /**
-     * Handles the end of a partition of {@code publications}, which was fetched after the last call of {@link #changed}.
-     * A retained message lies beyond that end only after a log truncation. New publications then get the same offsets,
-     * so a subscription must not skip these offsets as older than its retained messages.
+     * Handles the end of a partition of {@code publications}, which was fetched after the last call of
+     * {@link #changed}. A retained message lies beyond that end only after a log truncation. New publications then get
+     * the same offsets, so a subscription must not skip these offsets as older than its retained messages.
      */
     void endsAt(SourcePosition end) {
         if (published.covers(end.generation(), end.partition(), end.offset())) {

@@ -77,10 +77,10 @@ public final class EdgeMetrics {
         refusals(
                 "connect",
                 "will_second_entity will_bad_entity will_unknown_entity will_retained_full"
-                        + " will_dollar_topic will_buffer_full many_sessions will_not_authorized user_property bad_credentials"
+                        + " will_dollar_topic will_buffer_full many_sessions will_not_authorized user_property"
                         + " no_role takeover session_unavailable stopping keys_unavailable busy many_failures bug"
                         + " location authentication_method will_location will_geofence will_event_time field_edge"
-                        + " will_topic_name will_replayed many_connections");
+                        + " will_topic_name will_replayed many_connections bad_credentials");
         refusals(
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Charges sessions to {@code edge.session-bytes}, and decides whether another persistent session fits.
  *
  * <p>The sessions of other edges count as much as if this edge served them, so that the last running edge can adopt all
- * sessions. Their memory is estimated from their records in the Kafka topic {@code sessions}. The subscriptions and wills
- * of this edge are charged by the features that hold them. A stored session is always loaded, even beyond the budget.
- * Confined to the edge loop.
+ * sessions. Their memory is estimated from their records in the Kafka topic {@code sessions}. The subscriptions and
+ * wills of this edge are charged by the features that hold them. A stored session is always loaded, even beyond the
+ * budget. Confined to the edge loop.
  */
 final class SessionBudget implements StoredSessions.Observer {
 
@@ -33,8 +33,8 @@ final class SessionBudget implements StoredSessions.Observer {
     private static final long UNRELEASED_BYTES = 250;
 
     /**
-     * New persistent sessions must leave one byte free for this many bytes in use. Existing sessions and clients without
-     * a persistent session can then still subscribe and set wills.
+     * New persistent sessions are refused at seven eighths of the limit. Existing sessions and clients without a
+     * persistent session can then still subscribe and set wills.
      */
     private static final int HEADROOM_DIVISOR = 7;
 

@@ -85,8 +85,8 @@ public final class SessionService {
     }
 
     /**
-     * Ends the offline sessions that an operator has selected, among a batch of the client ids that follow {@code after}.
-     * The result completes when Kafka has stored the deletions.
+     * Ends the offline sessions that an operator has selected, among a batch of the client ids that follow
+     * {@code after}. The result completes when Kafka has stored the deletions.
      */
     public CompletableFuture<Pruning.Batch> prune(Pruning pruning, String after) {
         return loop.compose(() -> {

@@ -39,7 +39,8 @@ public final class SubscriptionTable {
 
     /**
      * The estimated memory of a subscription in addition to {@link Subscription#bytes}: its entries in this table, its
-     * stored record and its interest. It includes the router's copy of the interest, which in {@code up} has the same heap.
+     * stored record and its interest. It includes the router's copy of the interest, which in {@code up} has the same
+     * heap.
      */
     public static final int ENTRY_BYTES = 1_400;
 

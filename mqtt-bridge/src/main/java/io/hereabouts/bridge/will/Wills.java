@@ -58,8 +58,8 @@ public final class Wills {
     }
 
     /**
-     * The memory of a will with about 300 bytes of content. A will up to this size is never refused, because the devices
-     * of existing sessions could otherwise not connect while the memory for sessions is full.
+     * The memory of a will with about 300 bytes of content. A will up to this size is never refused, because the
+     * devices of existing sessions could otherwise not connect while the memory for sessions is full.
      */
     private static final long SMALL_BYTES = 1_500;
 

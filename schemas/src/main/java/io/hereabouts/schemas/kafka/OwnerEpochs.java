@@ -2,8 +2,8 @@ package io.hereabouts.schemas.kafka;
 
 /**
  * Encodes the ownership epoch of a router task, which is the position of the task's Owner record in {@code filters}.
- * The upper 23 bits are the record's leader epoch, and the lower 40 bits are its offset. A later owner thus has a higher
- * ownership epoch even if a log truncation has given its record a lower offset.
+ * The upper 23 bits are the record's leader epoch, and the lower 40 bits are its offset. A later owner thus has a
+ * higher ownership epoch even if a log truncation has given its record a lower offset.
  */
 public final class OwnerEpochs {
 

@@ -56,8 +56,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Cuts the ends of the Kafka topics that a source, a tracker, a webhook and a recorder read. Before they can reach Kafka
- * again, new records have overrun their offsets.
+ * Cuts the ends of the Kafka topics that a source, a tracker, a webhook and a recorder read. Before they can reach
+ * Kafka again, new records have overrun their offsets.
  */
 class TrackerTruncationIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -32,7 +32,10 @@ public record Subscription(
     private static final int POSITION_BYTES = 200;
     private static final int FILTER_CHARACTER_BYTES = 100;
 
-    /** The bytes for each character of a subscription, whose texts are also in its stored record and in that record's key. */
+    /**
+     * The bytes for each character of a subscription, whose texts are also in its stored record and in that record's
+     * key.
+     */
     private static final long TEXT_WEIGHT = 4;
 
     // Each character of a topic filter beyond this length counts as LONG_FILTER_WEIGHT bytes of memory, because Kafka

@@ -91,7 +91,9 @@ public final class StoredSessions {
         return apply(record, (claim, part, sign) -> {});
     }
 
-    /** Applies a record like {@link #apply(ConsumerRecord)}, and notifies the observer if the record is about a claim. */
+    /**
+     * Applies a record like {@link #apply(ConsumerRecord)}, and notifies the observer if the record is about a claim.
+     */
     public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record, Observer observer) {
         try {
             SessionKey key = SessionKey.parse(record.key());

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects log truncation in all Kafka topics of the system, even of records that no process has read.
  *
- * <p>Once a second, the watch stores the end offset and the leader epoch of each partition in {@link LogEnds}. Kafka can
- * lose records only when the leader epoch changes. The watch then asks the new leader whether it has the records before
- * the stored end, and passes any loss to a {@link LossReporter}. Several watches may run at once. Thread-safe.
+ * <p>Once a second, the watch stores the end offset and the leader epoch of each partition in {@link LogEnds}. Kafka
+ * can lose records only when the leader epoch changes. The watch then asks the new leader whether it has the records
+ * before the stored end, and passes any loss to a {@link LossReporter}. Several watches may run at once. Thread-safe.
  */
 public final class TruncationWatch implements AutoCloseable {
 
