@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -19,7 +21,6 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -76,8 +78,8 @@ public final class DeliveryConsumer {
     /** The leader epoch of the last record that was read. */
     private int leaderEpoch;
 
-    /** A log truncation before the consumer's position, which the dispatcher has yet to learn of. */
-    private Optional<Truncation> truncation = Optional.empty();
+    /** A log truncation before the checkpoint, which the dispatcher has yet to learn of. */
+    private Optional<Truncation> truncation;
 
     /**
      * Creates the consumer, and seeks to the checkpoint. Without a checkpoint it seeks to the end, because no session
@@ -111,31 +113,26 @@ public final class DeliveryConsumer {
         // The reader must be unfiltered, because routers return receipts in the headers of probes (records without a
         // value), which a normal reader skips.
         this.reader = lifecycle.own(TopicReader.openUnfiltered(settings)).assign(List.of(partition));
-        long end = Collections.max(reader.endOffsets().values());
-        LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end, new Watermarks()));
-        this.start = new DeliveryDispatcher.Start(position, position.offset() > end ? 0 : end);
+        ListOffsetsResultInfo end = fetchEnd(admin);
+        LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end.offset(), new Watermarks()));
+        this.start = new DeliveryDispatcher.Start(position, position.offset() > end.offset() ? 0 : end.offset());
         this.submitted = position.offset();
         this.leaderEpoch = position.leaderEpoch();
-        int currentEpoch = currentLeaderEpoch(admin);
-        if (leaderEpoch != LogPosition.UNKNOWN_EPOCH && leaderEpoch < currentEpoch) {
-            truncation = Truncation.find(reader.consumer(), partition, leaderEpoch, submitted);
-        }
+        this.truncation = Truncation.find(reader, partition, leaderEpoch, submitted, end);
         // With the leader epoch, the consumer notices a later truncation even if it has read no record by then.
-        Optional<Integer> validatedIn = submitted <= end ? Optional.of(currentEpoch) : Optional.empty();
-        reader.consumer().seek(partition, new OffsetAndMetadata(submitted, validatedIn, ""));
+        long first = truncation.map(Truncation::from).orElse(submitted);
+        reader.seek(partition, new OffsetAndMetadata(first, end.leaderEpoch(), ""));
         metrics.gauge(
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
-    private int currentLeaderEpoch(Admin admin) throws InterruptedException {
+    private ListOffsetsResultInfo fetchEnd(Admin admin) throws InterruptedException {
         try {
             return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                     .partitionResult(partition)
-                    .get()
-                    .leaderEpoch()
-                    .orElse(LogPosition.UNKNOWN_EPOCH);
+                    .get();
         } catch (ExecutionException e) {
-            throw new KafkaException("Failed to fetch the leader epoch of " + partition + ": " + e.getCause(), e);
+            throw new KafkaException("Failed to fetch the end offset of " + partition + ": " + e.getCause(), e);
         }
     }
 
@@ -159,7 +156,7 @@ public final class DeliveryConsumer {
             Truncation lost = truncation.get();
             truncation = Optional.empty();
             reporter.truncated(List.of(lost));
-            reader.consumer().seek(partition, lost.from());
+
             submit(lost.from(), 0, capacity, () -> dispatcher.gap(lost.from()));
         }
         try {
@@ -191,14 +188,10 @@ public final class DeliveryConsumer {
                 submit(next, bytes, capacity, () -> process(batch, next, epoch, dispatcher, control));
             }
         } catch (OffsetOutOfRangeException e) {
-            if (e instanceof LogTruncationException truncated
-                    && !truncated.divergentOffsets().isEmpty()) {
-                truncation = Truncation.of(truncated).stream().findFirst();
-                return;
+            if (e instanceof LogTruncationException truncated) {
+                reporter.truncated(Truncation.of(truncated));
             }
-            LOG.warn("Deliveries were lost: {}", e.getMessage());
-            reader.seekToBeginning(List.of(partition));
-            long first = reader.consumer().position(partition);
+            long first = requireNonNull(reader.continueAfter(e).get(partition)).offset();
             submit(first, 0, capacity, () -> dispatcher.gap(first));
         }
     }

@@ -206,6 +206,7 @@ public final class DeliveryDispatcher {
         metrics.dropped(DropReason.LOST_IN_KAFKA, 1);
         outboxes.reportGap(outbox -> outbox.progress.offset <= offset);
         catchUp.possibleLoss();
+        interceptors.forEach(DeliveryInterceptor::possibleLoss);
     }
 
     Optional<Truncation> truncationBefore(Delivery delivery, TopicCatalogue topics) {

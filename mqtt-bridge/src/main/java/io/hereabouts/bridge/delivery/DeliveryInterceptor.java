@@ -24,4 +24,7 @@ public interface DeliveryInterceptor {
     default @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
         return null;
     }
+
+    /** Called when Kafka has lost records, so that stored offsets of deliveries may now refer to other records. */
+    default void possibleLoss() {}
 }

@@ -47,6 +47,7 @@ final class RoutingWatermark {
     private Map<Source, Long> committed = Map.of();
     private int committedIn;
     private long end = -1;
+    private int leaderEpoch;
     private int reachedGeneration;
     private Generations generations;
 
@@ -64,6 +65,10 @@ final class RoutingWatermark {
      */
     void refresh(Generations now) throws InterruptedException {
         generations = now;
+        // After a log truncation, the awaited end of the deliveries may no longer exist.
+        int epoch = dispatched.get().leaderEpoch();
+        end = epoch == leaderEpoch ? end : -1;
+        leaderEpoch = epoch;
         if (end >= 0 && dispatched.get().offset() < end) {
             return;
         }

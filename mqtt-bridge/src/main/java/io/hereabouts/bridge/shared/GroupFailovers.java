@@ -86,6 +86,11 @@ final class GroupFailovers {
                 .toList();
     }
 
+    /** Forgets the progress, which risks duplicates, because it could hide new deliveries after a log truncation. */
+    void forgetProgress() {
+        rerouted.clear();
+    }
+
     void tick() {
         scans.entrySet().removeIf(scan -> !scan.getValue().busy && !peers.isDown(scan.getKey(), SILENCE));
         peers.registry().checkpoints().keySet().forEach(this::advance);

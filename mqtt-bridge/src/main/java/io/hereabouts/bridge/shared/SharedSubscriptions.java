@@ -141,6 +141,11 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         return here;
     }
 
+    @Override
+    public void possibleLoss() {
+        failovers.forgetProgress();
+    }
+
     private boolean isServedHere(long handle, Message message, long now) {
         // A message with a geofence is rerouted to each edge only once and would not come back, so it is queued here
         // even for an offline member.

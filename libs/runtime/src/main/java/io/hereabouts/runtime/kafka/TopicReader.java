@@ -232,8 +232,8 @@ public final class TopicReader implements AutoCloseable {
     }
 
     /**
-     * Checks an offset that was stored outside Kafka for log truncation. This changes the position of the partition,
-     * which must be assigned.
+     * Checks a stored offset for log truncation, even if newer records have since been written beyond it. This changes
+     * the position of the partition, which must be assigned.
      *
      * @param end the current end offset and leader epoch of the partition
      * @return the stored offset if Kafka has lost no record before it; otherwise the first offset that Kafka uses
@@ -252,9 +252,12 @@ public final class TopicReader implements AutoCloseable {
         try {
             return consumer.position(partition);
         } catch (LogTruncationException e) {
-            return Optional.ofNullable(continueAfter(e).get(partition))
-                    .orElseThrow(() -> e)
-                    .offset();
+            if (!e.partitions().contains(partition)) {
+                throw e;
+            }
+            OffsetAndMetadata divergent = e.divergentOffsets().getOrDefault(partition, new OffsetAndMetadata(0));
+            seek(partition, divergent);
+            return divergent.offset();
         }
     }
 

@@ -6,8 +6,9 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,6 +25,7 @@ public final class LossReporter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LossReporter.class);
     private static final String CLIENT_ID = "hereabouts-loss-reporter";
+    private static final int RETRY_SECONDS = 30;
 
     private interface Report {
         void send() throws ExecutionException, InterruptedException;
@@ -31,7 +33,8 @@ public final class LossReporter implements AutoCloseable {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named(CLIENT_ID));
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(CLIENT_ID));
 
     public LossReporter(KafkaConnection kafka, TopicCatalogue topics) {
         this.kafka = kafka;
@@ -81,15 +84,18 @@ public final class LossReporter implements AutoCloseable {
     }
 
     private void inBackground(Report report) {
-        thread.execute(() -> {
-            try {
-                report.send();
-            } catch (ExecutionException | KafkaException e) {
-                LOG.error("Failed to tell the subscribers that Kafka has lost records: {}", e.toString());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        thread.execute(() -> attempt(report));
+    }
+
+    private void attempt(Report report) {
+        try {
+            report.send();
+        } catch (ExecutionException | KafkaException e) {
+            LOG.error("Failed to tell the subscribers that Kafka has lost records; retrying: {}", e.toString());
+            var unused = thread.schedule(() -> attempt(report), RETRY_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

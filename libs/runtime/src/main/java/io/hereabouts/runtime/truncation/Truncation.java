@@ -1,9 +1,10 @@
 package io.hereabouts.runtime.truncation;
 
+import io.hereabouts.runtime.kafka.TopicReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -17,30 +18,11 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record Truncation(TopicPartition partition, int leaderEpoch, long from, long to) {
 
-    /**
-     * Asks the leader of a partition whether it still has the records before an offset, even if newer records have
-     * since been written beyond that offset (KIP-320). Moves the consumer's position.
-     *
-     * @param consumer a consumer that has the partition assigned, has fetched its end offset and thus knows its leader,
-     *     and does not reset its offsets by itself
-     * @param leaderEpoch a leader epoch in which the partition had reached the offset. It must be lower than the current
-     *     leader epoch.
-     * @throws org.apache.kafka.common.KafkaException if the leader does not answer
-     */
+    /** Returns the truncation that {@link TopicReader#validate} finds before a stored offset, if there is one. */
     public static Optional<Truncation> find(
-            KafkaConsumer<?, ?> consumer, TopicPartition partition, int leaderEpoch, long offset) {
-
-        consumer.seek(partition, new OffsetAndMetadata(offset, Optional.of(leaderEpoch), ""));
-        try {
-            consumer.position(partition);
-            return Optional.empty();
-        } catch (LogTruncationException e) {
-            // Without this seek, the consumer would throw the exception again in a later call.
-            consumer.seek(partition, offset);
-            OffsetAndMetadata divergent = e.divergentOffsets().get(partition);
-            return Optional.of(
-                    new Truncation(partition, leaderEpoch, divergent == null ? 0 : divergent.offset(), offset));
-        }
+            TopicReader reader, TopicPartition partition, int leaderEpoch, long offset, ListOffsetsResultInfo end) {
+        long valid = reader.validate(partition, new OffsetAndMetadata(offset, Optional.of(leaderEpoch), ""), end);
+        return valid < offset ? Optional.of(new Truncation(partition, leaderEpoch, valid, offset)) : Optional.empty();
     }
 
     /** Returns the truncations that a consumer has found, except in partitions where Kafka could not locate them. */

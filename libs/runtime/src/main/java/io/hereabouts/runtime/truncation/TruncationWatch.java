@@ -1,6 +1,9 @@
 package io.hereabouts.runtime.truncation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -18,9 +21,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
@@ -105,11 +108,14 @@ public final class TruncationWatch implements AutoCloseable {
             partitions = listPartitions();
         }
         checks++;
-        Map<TopicPartition, End> changed = fetchEnds();
+        Map<TopicPartition, ListOffsetsResultInfo> ends = fetchEnds();
+        Map<TopicPartition, End> changed = new HashMap<>();
+        ends.forEach((partition, end) ->
+                changed.put(partition, new End(end.leaderEpoch().orElse(0), end.offset())));
         changed.entrySet().removeAll(before.entrySet());
 
         // The new ends are stored only after the report, so that a crash cannot lose the report.
-        List<Truncation> lost = findTruncations(before, changed);
+        List<Truncation> lost = findTruncations(before, ends);
         if (!lost.isEmpty()) {
             reporter.report(lost);
         }
@@ -139,14 +145,13 @@ public final class TruncationWatch implements AutoCloseable {
         return all;
     }
 
-    private Map<TopicPartition, End> fetchEnds() throws InterruptedException {
+    private Map<TopicPartition, ListOffsetsResultInfo> fetchEnds() throws InterruptedException {
         ListOffsetsResult listed =
                 admin.listOffsets(partitions, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MILLIS));
-        Map<TopicPartition, End> ends = new HashMap<>();
+        Map<TopicPartition, ListOffsetsResultInfo> ends = new HashMap<>();
         for (TopicPartition partition : partitions.keySet()) {
             try {
-                var end = listed.partitionResult(partition).get();
-                end.leaderEpoch().ifPresent(epoch -> ends.put(partition, new End(epoch, end.offset())));
+                ends.put(partition, listed.partitionResult(partition).get());
             } catch (ExecutionException e) {
                 // The partition has no leader, or its topic was deleted. The next check lists the topics again.
                 checks = 0;
@@ -155,21 +160,26 @@ public final class TruncationWatch implements AutoCloseable {
         return ends;
     }
 
-    private List<Truncation> findTruncations(Map<TopicPartition, End> before, Map<TopicPartition, End> now) {
-        Map<TopicPartition, End> ofEarlierLeaders = new HashMap<>(before);
-        ofEarlierLeaders
-                .entrySet()
-                .removeIf(
-                        each -> now.getOrDefault(each.getKey(), each.getValue()).leaderEpoch()
-                                <= each.getValue().leaderEpoch());
+    private List<Truncation> findTruncations(
+            Map<TopicPartition, End> before, Map<TopicPartition, ListOffsetsResultInfo> now) {
+        Map<TopicPartition, End> ofEarlierLeaders = new HashMap<>();
+        now.forEach((partition, end) -> {
+            End stored = before.get(partition);
+            if (stored != null && stored.leaderEpoch() < end.leaderEpoch().orElse(0)) {
+                ofEarlierLeaders.put(partition, stored);
+            }
+        });
         List<Truncation> lost = new ArrayList<>();
         if (!ofEarlierLeaders.isEmpty()) {
-            try (var consumer = new KafkaConsumer<>(kafka.consumer(CLIENT_ID))) {
-                consumer.assign(ofEarlierLeaders.keySet());
-                consumer.endOffsets(ofEarlierLeaders.keySet()).forEach(consumer::seek);
-                ofEarlierLeaders.forEach(
-                        (partition, end) -> Truncation.find(consumer, partition, end.leaderEpoch(), end.offset())
-                                .ifPresent(lost::add));
+            try (TopicReader reader = TopicReader.open(kafka.consumer(CLIENT_ID))) {
+                reader.assign(ofEarlierLeaders.keySet()).seekToEnd();
+                ofEarlierLeaders.forEach((partition, stored) -> Truncation.find(
+                                reader,
+                                partition,
+                                stored.leaderEpoch(),
+                                stored.offset(),
+                                requireNonNull(now.get(partition)))
+                        .ifPresent(lost::add));
             }
         }
         return lost;
