@@ -93,6 +93,7 @@ class TrackerTruncationIT {
         try (TopicAdmin topics = new TopicAdmin(wiring.kafka(), wiring.topics());
                 Admin admin = Admin.create(wiring.kafka().base("test"))) {
             topics.create(wiring.topics().fixed());
+            topics.create(List.of(wiring.topics().trackerChangelog()));
             admin.createTopics(List.of(new NewTopic(READINGS, 1, (short) 1)))
                     .all()
                     .get();
@@ -125,8 +126,10 @@ class TrackerTruncationIT {
         assertOnlyNewRecordsAreProcessed();
         assertThat(metrics.get("hereabouts.tracker.entities").gauge().value())
                 .as("the store has the same entities as its changelog")
-                .isEqualTo(Set.copyOf(keys(wiring.topics().trackerChangelog().name()))
-                        .size());
+                .isEqualTo(keys(wiring.topics().trackerChangelog().name()).stream()
+                        .filter(entity -> !entity.equals("deleted"))
+                        .distinct()
+                        .count());
     }
 
     @Test
@@ -221,12 +224,14 @@ class TrackerTruncationIT {
                 send(producer, READINGS, reading, HOT.getBytes(UTF_8));
                 send(producer, wiring.topics().publications(), message, publication("cargo", HOT));
                 send(producer, wiring.topics().events(), event, publication(TrackerTopics.EVENTS + "hot/raised", json));
+                // This imitates another tracker, which deletes an entity.
+                send(producer, wiring.topics().trackerChangelog().name(), "deleted", null);
                 expected.addAll(List.of(reading, message, event));
             }
         }
     }
 
-    private static void send(KafkaProducer<byte[], byte[]> producer, String topic, String key, byte[] value)
+    private static void send(KafkaProducer<byte[], byte[]> producer, String topic, String key, byte @Nullable [] value)
             throws Exception {
         producer.send(new ProducerRecord<>(topic, key.getBytes(UTF_8), value)).get();
     }
