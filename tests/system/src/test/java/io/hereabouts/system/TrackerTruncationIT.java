@@ -126,7 +126,7 @@ class TrackerTruncationIT {
         assertOnlyNewRecordsAreProcessed();
         assertThat(metrics.get("hereabouts.tracker.entities").gauge().value())
                 .as("the store has the same entities as its changelog")
-                .isEqualTo(keys(wiring.topics().trackerChangelog().name()).stream()
+                .isEqualTo((double) keys(wiring.topics().trackerChangelog().name()).stream()
                         .filter(entity -> !entity.equals("deleted"))
                         .distinct()
                         .count());
