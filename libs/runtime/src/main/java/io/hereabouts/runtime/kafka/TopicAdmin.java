@@ -118,7 +118,8 @@ public final class TopicAdmin implements AutoCloseable {
 
     /**
      * Applies {@code topics.retention} to existing Kafka topics, together with the specified segment limits,
-     * because Kafka frees disk space only in whole segments. A change that Kafka refuses is left to {@link #check}.
+     * because Kafka frees disk space only in whole segments. Warns of a shortened retention, and of each change that
+     * Kafka refuses.
      *
      * @param mayShorten whether the retention may be shortened, which deletes records
      */
@@ -134,14 +135,19 @@ public final class TopicAdmin implements AutoCloseable {
                     continue;
                 }
                 boolean isLowered = Long.parseLong(found) < 0 || Long.parseLong(wanted) < Long.parseLong(found);
-                if (mayShorten || !isLowered || !key.equals(TopicConfig.RETENTION_MS_CONFIG)) {
+                boolean shortens = isLowered && key.equals(TopicConfig.RETENTION_MS_CONFIG);
+                if (!shortens) {
                     alter(topic.name(), key, wanted);
+                } else if (mayShorten && alter(topic.name(), key, wanted)) {
+                    warnings.accept(topic.name() + ": shortened retention.ms from " + found + " to " + wanted
+                            + " because of topics.retention; Kafka deletes older messages");
                 }
             }
         }
     }
 
-    private void alter(String topic, String key, String value) throws InterruptedException, ExecutionException {
+    /** Changes a setting, and returns whether Kafka has accepted the change. */
+    private boolean alter(String topic, String key, String value) throws InterruptedException, ExecutionException {
         var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         try {
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
@@ -149,11 +155,14 @@ public final class TopicAdmin implements AutoCloseable {
                     .get();
             altered.computeIfAbsent(topic, first -> new HashMap<>()).put(key, value);
             LOG.info("Set {}={} on Kafka topic {}", key, value, topic);
+            return true;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RetriableException) {
                 throw e;
             }
-            LOG.info("Kafka refuses {}={} for its topic {}: {}", key, value, topic, e.getMessage());
+            warnings.accept(topic + ": Kafka refuses " + key + "=" + value + ": "
+                    + requireNonNull(e.getCause()).getMessage());
+            return false;
         }
     }
 

@@ -57,14 +57,21 @@ class TopicAdminIT {
         TopicCatalogue day = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
         TopicCatalogue hour = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofHours(1));
         KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
-        try (TopicAdmin topics = new TopicAdmin(connection, day, warning -> {});
+        List<String> warnings = new ArrayList<>();
+        try (TopicAdmin topics = new TopicAdmin(connection, day, warnings::add);
                 Admin admin = Admin.create(connection.base("test"))) {
             topics.create(day.ofGeneration());
 
             topics.applyRetention(hour.ofGeneration(), /* mayShorten= */ false);
             assertThat(topics.check(day.ofGeneration())).isEmpty();
 
+            assertThat(warnings).noneMatch(line -> line.contains("shortened"));
             topics.applyRetention(hour.ofGeneration(), /* mayShorten= */ true);
+            assertThat(warnings).anyMatch(line -> line.contains("shortened retention.ms from 86400000 to 3600000"));
+
+            TopicSpec invalid = day.ofGeneration().get(0).with(Map.of("retention.ms", "-2"));
+            topics.applyRetention(List.of(invalid), /* mayShorten= */ true);
+            assertThat(warnings).last().asString().contains("Kafka refuses retention.ms=-2");
             await().untilAsserted(() -> assertThat(TopicAdmin.settingsOf(admin, day.publications()))
                     .containsEntry("retention.ms", "3600000")
                     .containsEntry("segment.ms", "900000"));
