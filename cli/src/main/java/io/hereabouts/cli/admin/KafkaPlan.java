@@ -28,7 +28,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
     /**
      * The operations to allow on a resource.
      *
-     * @param resource {@code topic}, {@code group} or {@code transactional-id}
+     * @param resource {@code topic}, {@code group}, {@code transactional-id} or {@code cluster}
      * @param pattern {@code literal} or {@code prefixed}
      */
     record Acl(String resource, String pattern, String name, List<String> operations, String purpose) {
@@ -81,6 +81,12 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         "Trackers and changes of the world model use transactions.",
                         "Write",
                         "Describe")));
+        acls.add(new Acl(
+                "cluster",
+                "literal",
+                "kafka-cluster",
+                List.of("Describe"),
+                "Edges and sources read the free disk space, to stop publishers before a disk is full."));
         for (String internal : List.of("__consumer_offsets", "__transaction_state")) {
             acls.add(Acl.topic(
                     internal,
@@ -133,7 +139,8 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                 "#   sh THIS-FILE --bootstrap-server kafka:9092 --command-config admin.properties",
                 "set -e",
                 "",
-                "# Hereabouts needs these settings. A higher max.message.bytes or retention.ms is fine."));
+                "# Hereabouts needs these settings. A higher max.message.bytes is fine.",
+                "# For a higher retention.ms, raise topics.retention."));
         for (Topic topic : topics) {
             lines.add("kafka-topics.sh \"$@\" --create --if-not-exists --topic " + topic.name() + " --partitions "
                     + topic.partitions() + " --replication-factor " + topic.replication()
@@ -141,8 +148,9 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         }
         for (Acl acl : acls) {
             lines.addAll(List.of("", "# " + acl.purpose()));
+            String name = acl.resource().equals("cluster") ? "" : " " + quote(acl.name());
             lines.add("kafka-acls.sh \"$@\" --add --allow-principal " + quote(principal)
-                    + join(acl.operations(), " --operation ") + " --" + acl.resource() + " " + quote(acl.name())
+                    + join(acl.operations(), " --operation ") + " --" + acl.resource() + name
                     + " --resource-pattern-type " + acl.pattern());
         }
         lines.addAll(List.of("", "# Optional tuning of segments and compaction. Your topic policy may refuse it."));

@@ -116,7 +116,9 @@ class RestrictedKafkaIT {
         assertThat(check.err())
                 .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
                 .doesNotContain("not checked");
-        assertThat(succeed("doctor -p " + stack.mqttPort())).containsPattern("ok +topics +16 exist");
+        assertThat(succeed("doctor -p " + stack.mqttPort()))
+                .containsPattern("ok +topics +16 exist")
+                .doesNotContain("allow Describe on the cluster");
     }
 
     @Test
