@@ -30,6 +30,9 @@ public final class RefusalLog {
     /** The reasons that apply to all clients at once. The edge logs these conditions, and not each affected client. */
     private static final Set<String> OUTAGES = Set.of("kafka_down", "disk_full", "journal_full", "stopping");
 
+    /** The reasons that are normal for devices on mobile networks. Only the metrics count them. */
+    private static final Set<String> ROUTINE = Set.of("keep_alive", "taken_over");
+
     /** The sender of a refused packet. The client id and the user name are empty if they are unknown. */
     public record Sender(String client, String user, String address) {}
 
@@ -63,7 +66,7 @@ public final class RefusalLog {
 
     /** Records any other refusal. If the sender is refused again for this reason, only one line a minute is logged. */
     public void refused(Sender sender, String packet, String reason, String detail) {
-        if (!OUTAGES.contains(reason) && remember(sender, reason, detail)) {
+        if (!OUTAGES.contains(reason) && !ROUTINE.contains(reason) && remember(sender, reason, detail)) {
             faults.denied(packet, sender.client(), sender.user(), sender.address(), reason, detail);
         }
     }

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RefusalLogTest {
 
@@ -63,9 +65,10 @@ class RefusalLogTest {
         assertThat(audit.lines()).isNotEmpty().allMatch(line -> line.matches("[ -~…]{1,500}"));
     }
 
-    @Test
-    void shouldNotReportEachPublisherThatAFullDiskRefuses() {
-        log.refused(new RefusalLog.Sender("lamp", "", "10.0.0.1"), "publish", "disk_full", "");
+    @ParameterizedTest
+    @ValueSource(strings = {"disk_full", "keep_alive", "taken_over"})
+    void shouldReportNeitherOutagesNorRoutineDisconnections(String reason) {
+        log.refused(new RefusalLog.Sender("lamp", "", "10.0.0.1"), "connection", reason, "");
 
         assertThat(audit.lines()).isEmpty();
         assertThat(log.recent()).isEmpty();
