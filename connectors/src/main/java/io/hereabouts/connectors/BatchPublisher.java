@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -106,6 +107,11 @@ final class BatchPublisher implements AutoCloseable {
     private void writePublications(boolean isCatchingUp) throws SinkFailedException, InterruptedException {
         if (publications == null) {
             publications = opener.open();
+        }
+        Optional<String> outage = publications.outage();
+        if (outage.isPresent() && !good.isEmpty()) {
+            // The producer stays open, so that the retries cost Kafka nothing.
+            throw new KafkaException(outage.get());
         }
         try {
             for (RecordMapper.Mapped each : good) {

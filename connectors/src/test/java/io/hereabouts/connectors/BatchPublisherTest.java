@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -34,6 +35,23 @@ class BatchPublisherTest {
     private final List<ProducerRecord<byte[], byte[]>> deadLetters = new ArrayList<>();
     private boolean arePublicationsRefused;
     private boolean areDeadLettersRefused;
+    private Optional<String> outage = Optional.empty();
+
+    @Test
+    void shouldKeepItsProducerWhileADiskIsFull() throws Exception {
+        BatchPublisher publisher = publisher(null);
+        publisher.add(List.of(record(0, "{}")));
+        outage = Optional.of("the disk is full");
+
+        assertThatThrownBy(() -> publisher.flush(false))
+                .isInstanceOf(KafkaException.class)
+                .hasMessage("the disk is full");
+
+        outage = Optional.empty();
+        assertThat(publisher.flush(false)).hasSize(1);
+        assertThat(opened).hasSize(1);
+        assertThat(payloads()).containsExactly("{}");
+    }
 
     @Test
     void shouldPublishInOrderAndReturnEveryRecordOnceForTheCommit() throws Exception {
@@ -162,6 +180,11 @@ class BatchPublisherTest {
         @Override
         public void awaitCapacity(Consumer<String> onWait) {
             waits++;
+        }
+
+        @Override
+        public Optional<String> outage() {
+            return outage;
         }
 
         @Override

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -98,6 +99,11 @@ public final class EntityCheckingSink implements PublicationSink {
     @Override
     public void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {
         sink.awaitCapacity(onWait);
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return sink.outage();
     }
 
     @Override

@@ -259,6 +259,11 @@ public final class KafkaPublicationSink implements PublicationSink {
     }
 
     @Override
+    public Optional<String> outage() {
+        return fullDisk.get();
+    }
+
+    @Override
     public void flush() throws SinkFailedException, InterruptedException {
         try {
             producer.flush();

@@ -3,6 +3,7 @@ package io.hereabouts.runtime.publish;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The destination of replayed publications, such as Kafka or an edge. Not thread-safe. */
@@ -32,6 +33,11 @@ public interface PublicationSink extends AutoCloseable {
      * @param onWait receives what the sink is waiting for, such as {@code the edge}, whenever a wait is noticeable
      */
     default void awaitCapacity(Consumer<String> onWait) throws SinkFailedException, InterruptedException {}
+
+    /** Returns the reason for which {@link #send} would fail for the time being, such as a full disk. */
+    default Optional<String> outage() {
+        return Optional.empty();
+    }
 
     /** Blocks until every publication that was sent has been acknowledged or rejected. */
     void flush() throws SinkFailedException, InterruptedException;
