@@ -296,3 +296,16 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{instance="a"}', value: 1}
+
+  - name: sessions shortly before a single user is refused
+    interval: 1m
+    input_series:
+      - {series: 'hereabouts_edge_session_bytes{instance="a"}', values: 65x9}
+      - {series: 'hereabouts_edge_session_limit_bytes{instance="a"}', values: 100x9}
+      - {series: 'hereabouts_edge_session_bytes{instance="b"}', values: 50x9}
+      - {series: 'hereabouts_edge_session_limit_bytes{instance="b"}', values: 100x9}
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="HereaboutsSessionsAlmostFull",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{instance="a"}', value: 1}

@@ -189,6 +189,15 @@ groups:
           summary: "{{ $labels.instance }} refuses publishers, because a disk of Kafka is almost full"
           description: Free some space, or shorten topics.retention.
 
+      # A single user is refused new persistent sessions at 70 %.
+      - alert: HereaboutsSessionsAlmostFull
+        expr: hereabouts_edge_session_bytes / hereabouts_edge_session_limit_bytes > 0.6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Sessions use over 60 % of edge.session-bytes on {{ $labels.instance }}"
+          description: New sessions may soon be refused. Raise the heap of all edges, or edge.session-bytes.
+
       - alert: HereaboutsPublishersPaused
         expr: hereabouts_edge_publishers_paused > 0
         for: 5m
