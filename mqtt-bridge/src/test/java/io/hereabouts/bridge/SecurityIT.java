@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that an edge admits clients, and lets them publish and subscribe, exactly as the security file says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -120,6 +122,30 @@ class SecurityIT {
             assertThat(slowed.answer()).isEqualTo("PUBACK 87");
         } finally {
             secured.apply(secured.text());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.002, DISCONNECT {}", "0.003, ''"})
+    void shouldApplyTheRateLimitToAUserWhoReconnectsForEachMessage(String rate, String end) throws Exception {
+        secured.apply(secured.text().replace("driver:\n", "driver:\n    messages-per-second: " + rate + "\n"));
+        try {
+            await().until(() -> publishOnce(end).equals("CONNACK 97"));
+        } finally {
+            secured.apply(secured.text());
+        }
+        assertThat(publishOnce(end)).isEqualTo("CONNACK 00");
+    }
+
+    /** Publishes without a client id and leaves at once, as mosquitto_pub does. Returns the answer to the CONNECT. */
+    private String publishOnce(String end) throws Exception {
+        try (RawMqtt device = new RawMqtt(secured.edge.port(), "127.0.0.1")) {
+            device.send("CONNECT { 'MQTT' 05 C2 0000 {} '' 'bob' 'secret' }");
+            String answer = device.answer();
+            if (answer.equals("CONNACK 00")) {
+                device.send("PUBLISH { 'forbidden' {} } " + end);
+            }
+            return answer;
         }
     }
 

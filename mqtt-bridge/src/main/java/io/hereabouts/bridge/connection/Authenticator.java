@@ -38,7 +38,13 @@ final class Authenticator {
             "not checked");
     private static final Denied BUSY = new Denied(
             "busy", ReasonCode.SERVER_BUSY, "too many CONNECTs are being checked, try again later", "not checked");
+    private static final Denied TOO_FAST = new Denied(
+            "rate_limit",
+            ReasonCode.QUOTA_EXCEEDED,
+            "the user has exceeded its rate limit, try again later",
+            "closed connections of the user have published beyond the rate limit of its role");
 
+    private final RateQuotas quotas = new RateQuotas(System::nanoTime);
     private final AccessControl access;
     private final Refusals refusals;
     private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
@@ -65,7 +71,21 @@ final class Authenticator {
         } else if (!access.check(credentials, transport.address(), result::complete)) {
             result.complete(BUSY);
         }
-        return result.completeOnTimeout(BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return result.completeOnTimeout(BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS).thenCompose(this::awaitQuota);
+    }
+
+    /** Delays a user whose closed connections have exceeded its rate limit, or refuses it if the delay is too long. */
+    private CompletableFuture<AuthenticationResult> awaitQuota(AuthenticationResult result) {
+        RateQuotas.Quota quota = result instanceof Admitted admitted
+                ? quotas.of(admitted.admission().user().orElse(""), access.rateLimit(admitted.admission()))
+                : null;
+        long nanos = quota == null ? 0 : quota.connectDelay();
+        if (nanos <= 0) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return nanos > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)
+                ? CompletableFuture.completedFuture(TOO_FAST)
+                : new CompletableFuture<AuthenticationResult>().completeOnTimeout(result, nanos, TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -94,7 +114,7 @@ final class Authenticator {
         Admission admission = before.admission();
         Optional<Acl> acl = access.reauthorize(admission);
         if (acl.equals(Optional.of(before.acl()))) {
-            connection.updateRateLimit();
+            connection.updateRateLimit(quotas);
             return;
         }
         refusals.countAndLog(

@@ -81,9 +81,10 @@ final class Connection implements ClientConnection, Transport.Listener {
     }
 
     /** Applies the client's current rate limit. The lock keeps an older limit from overtaking a newer one. */
-    synchronized void updateRateLimit() {
-        transport.limitRate(
-                security.access().orElseThrow().rateLimit(client.admission().orElseThrow()));
+    synchronized void updateRateLimit(RateQuotas quotas) {
+        transport.limitRate(quotas.of(
+                client.user(),
+                security.access().orElseThrow().rateLimit(client.admission().orElseThrow())));
     }
 
     /** Disconnects a client that has lost its grants, and ends its session whatever the Session Expiry Interval is. */

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.connection;
 import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.Backpressure;
-import io.hereabouts.edgeapi.security.RateLimit;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -55,8 +54,8 @@ public interface Transport {
     /** Allows packets that exceed {@code mqtt.max-packet} by this many bytes. Call it just before {@link #accept}. */
     void raisePacketLimit(int bytes);
 
-    /** Slows the client's PUBLISH packets down to this rate, in place of any earlier limit. */
-    void limitRate(RateLimit limit);
+    /** Slows the client's PUBLISH packets down to this quota, in place of any earlier one. Null lifts the limit. */
+    void limitRate(RateQuotas.@Nullable Quota quota);
 
     /**
      * Sends a successful CONNACK, and from then on passes the client's packets to {@code publishes} and

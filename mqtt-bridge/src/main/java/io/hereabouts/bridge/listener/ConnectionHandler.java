@@ -3,6 +3,7 @@ package io.hereabouts.bridge.listener;
 import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
 
 import io.hereabouts.bridge.connection.PublishIntake;
+import io.hereabouts.bridge.connection.RateQuotas;
 import io.hereabouts.bridge.connection.SubscribeIntake;
 import io.hereabouts.bridge.connection.Transport;
 import io.hereabouts.bridge.delivery.Outbound;
@@ -10,7 +11,6 @@ import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.security.RefusalLog;
-import io.hereabouts.edgeapi.security.RateLimit;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -289,8 +289,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     }
 
     @Override
-    public void limitRate(RateLimit limit) {
-        writer.executeIfOpen(() -> rate.limitTo(limit));
+    public void limitRate(RateQuotas.@Nullable Quota quota) {
+        writer.executeIfOpen(() -> rate.limitTo(quota));
     }
 
     @Override

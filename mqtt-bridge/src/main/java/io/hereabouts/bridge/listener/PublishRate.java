@@ -1,70 +1,78 @@
 package io.hereabouts.bridge.listener;
 
-import io.hereabouts.edgeapi.security.RateLimit;
+import io.hereabouts.bridge.connection.RateQuotas.Quota;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Holds a connection to its {@link RateLimit}, with one leaky bucket for messages and one for bytes. Each bucket allows
- * a burst of one second. A PUBLISH may overfill a bucket, so a packet above the limit on bytes passes too, and delays
- * the next packet. Confined to the connection's event loop.
- */
+/** Delays the PUBLISH packets of a connection by its user's {@link Quota}. Confined to the connection's event loop. */
 final class PublishRate {
 
-    private static final double NANOS_PER_SECOND = 1e9;
+    /** The timer is short, so that a changed limit applies soon, and a closed connection leaves the memory. */
+    private static final long MAX_TIMER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long NOT_RESERVED = -1;
 
     private final EventExecutor loop;
-    private RateLimit limit = RateLimit.NONE;
-    private double messages;
-    private double bytes;
-    private long leakedAt;
+    private @Nullable Quota quota;
+
+    /** The time at which the connection's next PUBLISH is due. */
+    private long due = NOT_RESERVED;
+
     private boolean isWaiting;
+    private boolean hasLeft;
 
     PublishRate(EventExecutor loop) {
         this.loop = loop;
-        this.leakedAt = loop.ticker().nanoTime();
     }
 
-    void limitTo(RateLimit changed) {
-        limit = changed;
+    void limitTo(@Nullable Quota changed) {
+        if (!Objects.equals(quota, changed)) {
+            quota = changed;
+            due = NOT_RESERVED;
+        }
     }
 
-    /** Counts a PUBLISH that is being processed. */
-    void charge(int packetBytes) {
-        messages += limit.messagesPerSecond() > 0 ? 1 : 0;
-        bytes += limit.bytesPerSecond() > 0 ? packetBytes : 0;
+    /** Notes a DISCONNECT. The user's next CONNECT waits for the delayed packets, or connections would pile up. */
+    void clientLeft() {
+        hasLeft = true;
+        if (quota != null && due != NOT_RESERVED) {
+            quota.delayConnectsUntil(due);
+        }
     }
 
     /** Returns whether the next PUBLISH must wait. If so, {@code retry} runs when the caller should ask again. */
-    boolean delays(Runnable retry) {
-        if (isWaiting || limit.equals(RateLimit.NONE)) {
+    boolean delays(int packetBytes, Runnable retry) {
+        if (isWaiting || quota == null) {
             return isWaiting;
         }
-        leak();
-        double seconds = Math.max(
-                excessSeconds(messages, limit.messagesPerSecond()), excessSeconds(bytes, limit.bytesPerSecond()));
-        if (seconds > 0) {
+        if (due == NOT_RESERVED) {
+            due = quota.reserve(packetBytes);
+        }
+        if (hasLeft) {
+            quota.delayConnectsUntil(due);
+        }
+        long nanos = quota.nanosUntil(due);
+        if (nanos > 0) {
             isWaiting = true;
             Runnable resume = () -> {
                 isWaiting = false;
                 retry.run();
             };
-            // The timer is short, so that a changed limit applies soon, and a closed connection leaves the memory.
-            long nanos = (long) Math.ceil(Math.min(seconds, 1) * NANOS_PER_SECOND);
-            var unused = loop.schedule(resume, nanos, TimeUnit.NANOSECONDS);
+            var unused = loop.schedule(resume, Math.min(nanos, MAX_TIMER_NANOS), TimeUnit.NANOSECONDS);
         }
         return isWaiting;
     }
 
-    private void leak() {
-        long now = loop.ticker().nanoTime();
-        double seconds = (now - leakedAt) / NANOS_PER_SECOND;
-        leakedAt = now;
-        messages = Math.max(0, messages - seconds * limit.messagesPerSecond());
-        bytes = Math.max(0, bytes - seconds * limit.bytesPerSecond());
-    }
-
-    private static double excessSeconds(double level, double perSecond) {
-        return perSecond > 0 ? level / perSecond - 1 : 0;
+    /**
+     * Counts a PUBLISH that is being processed. The last packets of a closed connection are processed before they are
+     * due, so the user's next CONNECT waits in their place.
+     */
+    void charge(int packetBytes) {
+        if (quota != null) {
+            quota.delayConnectsUntil(due == NOT_RESERVED ? quota.reserve(packetBytes) : due);
+            due = NOT_RESERVED;
+        }
     }
 }

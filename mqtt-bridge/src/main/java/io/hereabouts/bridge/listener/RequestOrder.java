@@ -80,6 +80,9 @@ final class RequestOrder {
             drop(request);
             return;
         }
+        if (request instanceof Inbound.Disconnect) {
+            rate.clientLeft();
+        }
         held.add(request);
         heldBytes += request.bytes();
         processHeld();
@@ -106,7 +109,8 @@ final class RequestOrder {
         if (unansweredBytes > 0) {
             return unansweredType.isInstance(request) && unansweredBytes < MAX_UNANSWERED_BYTES;
         }
-        if (request instanceof Inbound.Publish && rate.delays(() -> writer.executeIfOpen(this::processHeld))) {
+        if (request instanceof Inbound.Publish publish
+                && rate.delays(publish.packetBytes(), () -> writer.executeIfOpen(this::processHeld))) {
             return false;
         }
         if (request instanceof Inbound.Publish && !awaitsTurn && !publisher.tryAcquire(request.bytes())) {
@@ -169,7 +173,7 @@ final class RequestOrder {
     void publishHeld() {
         while (!held.isEmpty()) {
             if (held.remove() instanceof Inbound.Publish publish) {
-                publishes.receive(publish);
+                process(publish);
             }
         }
     }

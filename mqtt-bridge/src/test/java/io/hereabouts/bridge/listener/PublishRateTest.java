@@ -9,6 +9,7 @@ import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
+import io.hereabouts.bridge.connection.RateQuotas;
 import io.hereabouts.edgeapi.security.RateLimit;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,8 @@ class PublishRateTest {
 
     private final ScriptedConnection client = edge.accepted(connect("c", /* keepAliveSeconds= */ 4, ""));
 
+    private final RateQuotas quotas = new RateQuotas(client.socket.eventLoop().ticker()::nanoTime);
+
     private List<String> eventsWithin(int seconds) {
         client.socket.advance(Duration.ofSeconds(seconds));
         return client.events();
@@ -31,7 +34,7 @@ class PublishRateTest {
 
     @Test
     void shouldSlowAClientDownWithoutLosingItsMessagesOrItsConnection() {
-        client.transport().limitRate(new RateLimit(10, 0));
+        client.transport().limitRate(quotas.of("ann", new RateLimit(10, 0)));
         client.send(repeat(3_000, publish(0, 0)), DISCONNECT);
 
         assertThat(client.events()).hasSize(11);
@@ -46,7 +49,7 @@ class PublishRateTest {
 
     @Test
     void shouldPassAPacketAboveTheLimitOnBytesAndDelayTheNext() {
-        client.transport().limitRate(new RateLimit(0, 100));
+        client.transport().limitRate(quotas.of("ann", new RateLimit(0, 100)));
         client.send(bytes("PUBLISH { 't' { content-type '%s' } }".formatted("x".repeat(450))), publish(1, 7));
 
         assertThat(eventsWithin(3)).containsExactly("PUBLISH 0");
@@ -56,9 +59,22 @@ class PublishRateTest {
 
     @Test
     void shouldAllowNoLargerBurstAfterASilence() {
-        client.transport().limitRate(new RateLimit(10, 0));
+        client.transport().limitRate(quotas.of("ann", new RateLimit(10, 0)));
         eventsWithin(5);
 
         assertThat(client.send(repeat(100, publish(0, 0))).events()).hasSize(11);
+    }
+
+    @Test
+    void shouldLetTheConnectionsOfAUserTakeTurns() {
+        ScriptedConnection second = edge.accepted(connect("second"));
+        client.transport().limitRate(quotas.of("ann", new RateLimit(1, 0)));
+        second.transport().limitRate(quotas.of("ann", new RateLimit(1, 0)));
+
+        assertThat(client.send(repeat(100, publish(0, 0))).events()).hasSize(2);
+        assertThat(second.send(publish(0, 0)).events()).isEmpty();
+        assertThat(eventsWithin(2)).hasSize(1);
+        second.socket.advance(Duration.ofSeconds(2));
+        assertThat(second.events()).hasSize(1);
     }
 }

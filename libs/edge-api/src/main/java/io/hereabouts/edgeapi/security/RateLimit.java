@@ -1,7 +1,7 @@
 package io.hereabouts.edgeapi.security;
 
 /**
- * The rate at which each connection of a client may publish. The limit is not part of the {@link Acl}, so that changing
+ * The rate at which a user may publish on each edge. The limit is not part of the {@link Acl}, so that changing
  * it ends no session.
  *
  * @param messagesPerSecond the number of PUBLISH packets; 0 if it is not limited
