@@ -3,10 +3,12 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.truncation.LogEnds;
+import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -37,9 +39,19 @@ final class TruncationCheck {
                 + newestFirst.get(0).time().truncatedTo(ChronoUnit.SECONDS)
                 + " may be lost (see 'Log truncation' in the operations guide),"
                 + " because Kafka has lost the last records of "
-                + newestFirst.stream()
-                        .map(each -> each.truncation().toString())
-                        .sorted()
-                        .collect(Collectors.joining(", "));
+                + summarize(
+                        newestFirst.stream().map(LogEnds.Reported::truncation).toList());
+    }
+
+    /** Names each Kafka topic once, because a power cut can truncate a hundred partitions. The log lists them all. */
+    static String summarize(List<Truncation> all) {
+        Map<String, List<Truncation>> byTopic = all.stream()
+                .collect(Collectors.groupingBy(each -> each.partition().topic()));
+        return byTopic.entrySet().stream()
+                .map(topic -> topic.getValue().size() == 1
+                        ? topic.getValue().get(0).toString()
+                        : topic.getKey() + " (" + topic.getValue().size() + " partitions)")
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 }
