@@ -1,6 +1,7 @@
 package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.FailedException;
+import io.hereabouts.cli.common.InputException;
 import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.runtime.http.HttpStatusException;
 import java.util.concurrent.Callable;
@@ -25,6 +26,9 @@ abstract class EdgeQuery implements Callable<Integer> {
         try {
             return ask(options.find(), findings);
         } catch (HttpStatusException e) {
+            if (e.status() == 400) {
+                throw new InputException(String.valueOf(e.getMessage()));
+            }
             throw new FailedException(EdgeOptions.advised(e));
         }
     }

@@ -59,7 +59,7 @@ class FullHeapIT {
             await().atMost(Duration.ofMinutes(2)).until(() -> device.payloads().contains("queued"));
             assertThat(leaveSessions(sessions + AT_ONCE)).isZero();
 
-            assertThat(prune().code()).as("without a condition").isNotZero();
+            assertThat(prune().code()).as("without a condition").isEqualTo(2);
             assertThat(prune("--offline-for", "1h").out()).contains("deleted 0 sessions");
             assertThat(prune("--of-user", "nobody").out()).contains("deleted 0 sessions");
             assertThat(prune("--prefix", "lamp-0").out()).contains("deleted 1 session");
