@@ -159,6 +159,19 @@ class SharedSubscriptionsTest {
     }
 
     @Test
+    void shouldForgetHowFarItHasReroutedWhenKafkaHasLostRecords() {
+        subscriptions.restore(member("c"), 0);
+        append(DOWN, 10, GROUP);
+        cluster.checkpoint("down", last -> last.setGroups(List.of(GROUP)));
+        failOver(12);
+        assertThat(failovers.progress()).hasSize(1);
+
+        shared.possibleLoss();
+
+        assertThat(failovers.progress()).isEmpty();
+    }
+
+    @Test
     void shouldRerouteOnceForAnEdgeThatIsDownWhatItHasNotRead() {
         subscriptions.restore(member("c"), 0);
         // The dead edge has read source offset 10, but not 11 and 12. Offsets 10 and 11 each have a duplicate.
