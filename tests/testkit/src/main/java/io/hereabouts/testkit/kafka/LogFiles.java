@@ -44,7 +44,8 @@ public final class LogFiles {
         for (Path segment : segments(partitions)) {
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 long before = file.size();
-                removed += before - file.truncate(sizes.getOrDefault(segment, 0L)).size();
+                removed +=
+                        before - file.truncate(sizes.getOrDefault(segment, 0L)).size();
             }
         }
         // Without these files, Kafka does not assume that any part of its logs has reached the disk.
