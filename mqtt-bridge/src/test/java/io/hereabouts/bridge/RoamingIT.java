@@ -145,8 +145,8 @@ class RoamingIT {
                 .build();
         stack.write(stack.topics.publications(), Partitions.partitionOf(key, 3), key, Framing.encode(written));
         List<ReceivedPublish> received = List.of(
-                new ReceivedPublish(1, "written", false, "x", now),
-                new ReceivedPublish(2, "unwritten", false, "x", now));
+                new ReceivedPublish(1, "written", false, "x", now, 0),
+                new ReceivedPublish(2, "unwritten", false, "x", now, 0));
         StoredQueue queue = StoredOutbox.emptyAt(EdgeId.of("crashed"), 0);
         // The running edges adopt the session at once, so they must not see the claim without its cursor.
         stack.writeTogether(List.of(

@@ -61,10 +61,12 @@ final class InboundPublishes implements PublishIntake {
 
     @Override
     public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
-        Optional<CompletableFuture<Void>> original =
-                message.qos() == 2 ? received.duplicate(packetId) : Optional.empty();
-        if (original.isPresent()) {
-            return original.get();
+        if (message.qos() == 2) {
+            received.forgetIfOther(packetId, message.checksum());
+            Optional<CompletableFuture<Void>> original = received.duplicate(packetId);
+            if (original.isPresent()) {
+                return original.get();
+            }
         }
         if (message.topic().startsWith(BRIDGE_STATE)) {
             return CompletableFuture.completedFuture(null);
@@ -99,10 +101,10 @@ final class InboundPublishes implements PublishIntake {
         Publication publication = charged(message, () -> reader.record(authorized, placement));
         publishing.checkRetained(client.chargedUser(), key, publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {
-            return write(packetId, key, publication);
+            return write(packetId, message, key, publication);
         }
         CompletableFuture<Void> moved = location.move(own.location());
-        return write(packetId, key, publication).thenCompose(stored -> moved);
+        return write(packetId, message, key, publication).thenCompose(stored -> moved);
     }
 
     /** Runs a step that can evaluate a publish rule. Without any rule, the step is too cheap to be measured. */
@@ -129,10 +131,11 @@ final class InboundPublishes implements PublishIntake {
         return authorized.isReplayed() ? null : location.forMessage(authorized.key());
     }
 
-    private CompletableFuture<Void> write(int packetId, String key, Publication publication) {
+    private CompletableFuture<Void> write(
+            int packetId, ApplicationMessage message, String key, Publication publication) {
         int qos = publication.getQos();
         CompletableFuture<Void> stored = qos == 2
-                ? publishing.writeOnce(client.chargedUser(), received, packetId, key, publication)
+                ? publishing.writeOnce(client.chargedUser(), received, packetId, message.checksum(), key, publication)
                 : publishing.write(client.chargedUser(), qos, key, publication);
         var unused = stored.whenComplete((done, failure) -> {
             // The write to Kafka is cancelled when another edge takes over the session. That is not counted as a

@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.packet;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,4 +24,13 @@ public record ApplicationMessage(
         @Nullable String contentType,
         @Nullable String responseTopic,
         @Nullable ByteBuffer correlationData,
-        UserProperties properties) {}
+        UserProperties properties) {
+
+    /** Returns the CRC-32C of the topic name and the payload, which stay the same when a client resends a message. */
+    public int checksum() {
+        CRC32C checksum = new CRC32C();
+        checksum.update(topic.getBytes(StandardCharsets.UTF_8));
+        checksum.update(payload.duplicate());
+        return (int) checksum.getValue();
+    }
+}

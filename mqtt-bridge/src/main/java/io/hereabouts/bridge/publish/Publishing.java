@@ -244,9 +244,15 @@ public final class Publishing {
      * has stored the packet id. The result fails at once if too many QoS 2 publications are waiting for Kafka.
      */
     public CompletableFuture<Void> writeOnce(
-            @Nullable String user, ReceivedPublishes session, int packetId, String key, Publication publication) {
+            @Nullable String user,
+            ReceivedPublishes session,
+            int packetId,
+            int checksum,
+            String key,
+            Publication publication) {
         Supplier<CompletableFuture<Void>> write = () -> session.accept(
                 packetId,
+                checksum,
                 key,
                 publication.getPublicationId(),
                 id -> send(

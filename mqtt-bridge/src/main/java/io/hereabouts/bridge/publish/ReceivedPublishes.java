@@ -30,6 +30,7 @@ public final class ReceivedPublishes {
 
     private static final class Entry {
         final String publicationId;
+        final int checksum;
 
         /** A log append time from before the write began, in milliseconds since 1970. */
         final long notBefore;
@@ -44,8 +45,14 @@ public final class ReceivedPublishes {
         boolean isBeingLookedUp;
         boolean isRestored;
 
-        Entry(String publicationId, String key, long notBefore, @Nullable CompletableFuture<Void> written) {
+        Entry(
+                String publicationId,
+                int checksum,
+                String key,
+                long notBefore,
+                @Nullable CompletableFuture<Void> written) {
             this.publicationId = publicationId;
+            this.checksum = checksum;
             this.key = key;
             this.notBefore = notBefore;
             this.written = written;
@@ -61,8 +68,8 @@ public final class ReceivedPublishes {
 
         ReceivedPublish toRecord(int packetId) {
             return isWritten()
-                    ? new ReceivedPublish(packetId, publicationId, true, "", 0L)
-                    : new ReceivedPublish(packetId, publicationId, false, key, notBefore);
+                    ? new ReceivedPublish(packetId, publicationId, true, "", 0L, checksum)
+                    : new ReceivedPublish(packetId, publicationId, false, key, notBefore, checksum);
         }
     }
 
@@ -93,7 +100,11 @@ public final class ReceivedPublishes {
         stored.forEach(each -> byPacketId.put(
                 each.getPacketId(),
                 new Entry(
-                        each.getPublicationId(), each.getKey(), each.getNotBefore(), each.getWritten() ? DONE : null)));
+                        each.getPublicationId(),
+                        each.getChecksum(),
+                        each.getKey(),
+                        each.getNotBefore(),
+                        each.getWritten() ? DONE : null)));
         byPacketId.values().forEach(entry -> entry.isRestored = true);
     }
 
@@ -146,6 +157,17 @@ public final class ReceivedPublishes {
     }
 
     /**
+     * Frees a restored packet id if the client now uses it for a message with another checksum. The session was then
+     * restored from a backup or after a power cut, and has missed the PUBREL, although no truncation may be evident.
+     */
+    public synchronized void forgetIfOther(int packetId, int checksum) {
+        Entry entry = byPacketId.get(packetId);
+        if (entry != null && entry.isRestored && entry.checksum != 0 && entry.checksum != checksum) {
+            byPacketId.remove(packetId);
+        }
+    }
+
+    /**
      * Checks whether a PUBLISH with this packet id is a duplicate. If so, returns the write of the original PUBLISH,
      * for which the PUBREC must wait. Returns empty if the PUBLISH has to be written.
      */
@@ -159,16 +181,17 @@ public final class ReceivedPublishes {
      * Records the packet id of a PUBLISH, and writes its publication. In a persistent session, the write waits until
      * the packet id is stored. The result completes when Kafka has stored the publication.
      *
+     * @param checksum identifies the content of the PUBLISH for {@link #forgetIfOther}
      * @param key the key of the publication in Kafka
      * @param freshId the {@code publication-id} to use, unless an earlier attempt has already assigned one
      * @param write writes the publication with the given {@code publication-id}
      */
     public synchronized CompletableFuture<Void> accept(
-            int packetId, String key, String freshId, Function<String, CompletableFuture<Void>> write) {
+            int packetId, int checksum, String key, String freshId, Function<String, CompletableFuture<Void>> write) {
         Entry before = byPacketId.get(packetId);
         String id = before == null ? freshId : before.publicationId;
         CompletableFuture<Void> written = new CompletableFuture<>();
-        byPacketId.put(packetId, new Entry(id, key, kafkaTime.getAsLong(), written));
+        byPacketId.put(packetId, new Entry(id, checksum, key, kafkaTime.getAsLong(), written));
         if (persistent) {
             whenStored.execute(() -> write(() -> write.apply(id), written));
         } else {

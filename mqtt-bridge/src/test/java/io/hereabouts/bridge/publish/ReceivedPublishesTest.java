@@ -23,7 +23,7 @@ class ReceivedPublishesTest {
         full.persistent(true);
         for (int packetId = 1; packetId <= 4; packetId++) {
             assertThat(full.hasMemoryFor(packetId)).isTrue();
-            full.accept(packetId, "key", "id", id -> CompletableFuture.completedFuture(null))
+            full.accept(packetId, 0, "key", "id", id -> CompletableFuture.completedFuture(null))
                     .join();
         }
 
@@ -37,7 +37,7 @@ class ReceivedPublishesTest {
     void shouldStoreThePacketIdBeforeTheWriteAndItsRemovalBeforeThePubcomp() {
         CompletableFuture<Void> pubrec = accept(received, 1, "a");
         assertThat(written).isEmpty();
-        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", false, "key", 7L));
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", false, "key", 7L, 0));
         assertThat(received.duplicate(1)).containsSame(pubrec);
 
         store();
@@ -48,7 +48,7 @@ class ReceivedPublishesTest {
         kafka.complete(null);
         assertThat(pubrec).isCompleted();
         assertThat(received.isSettled()).isTrue();
-        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", true, "", 0L));
+        assertThat(received.toList()).containsExactly(new ReceivedPublish(1, "a", true, "", 0L, 0));
 
         CompletableFuture<Void> pubcomp = received.release(1);
         assertThat(received.toList()).isEmpty();
@@ -61,7 +61,7 @@ class ReceivedPublishesTest {
     /** Otherwise, after a crash, the next PUBLISH with that packet id would be mistaken for a duplicate. */
     @Test
     void shouldNotAnswerAResentPubrelBeforeTheRemovalIsStored() {
-        ReceivedPublishes restored = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L)));
+        ReceivedPublishes restored = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L, 0)));
         assertThat(restored.release(2)).isCompleted();
         assertThat(restored.release(1)).isNotDone();
 
@@ -74,8 +74,8 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldWriteAgainUnderTheSameIdOnlyWhatIsNotKnownToBeWritten() {
-        ReceivedPublishes restored = persistent(
-                List.of(new ReceivedPublish(1, "a", true, "", 0L), new ReceivedPublish(2, "b", false, "key", 7L)));
+        ReceivedPublishes restored = persistent(List.of(
+                new ReceivedPublish(1, "a", true, "", 0L, 0), new ReceivedPublish(2, "b", false, "key", 7L, 0)));
         assertThat(restored.duplicate(1).orElseThrow()).isCompleted();
         assertThat(restored.duplicate(2)).isEmpty();
 
@@ -92,9 +92,9 @@ class ReceivedPublishesTest {
     @Test
     void shouldLookUpEachPublicationInDoubtOnceAndStoreTheResult() {
         ReceivedPublishes restored = persistent(List.of(
-                new ReceivedPublish(1, "acknowledged", true, "", 0L),
-                new ReceivedPublish(2, "found", false, "key", 7L),
-                new ReceivedPublish(3, "missing", false, "key", 7L)));
+                new ReceivedPublish(1, "acknowledged", true, "", 0L, 0),
+                new ReceivedPublish(2, "found", false, "key", 7L, 0),
+                new ReceivedPublish(3, "missing", false, "key", 7L, 0)));
         List<String> searched = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             restored.lookUp(
@@ -125,7 +125,7 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldNeitherWriteNorReleaseOnceTheSessionIsMoving() {
-        ReceivedPublishes moving = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L)));
+        ReceivedPublishes moving = persistent(List.of(new ReceivedPublish(1, "a", true, "", 0L, 0)));
         CompletableFuture<Void> pubcomp = moving.release(1);
         CompletableFuture<Void> pubrec = accept(moving, 2, "b");
 
@@ -143,7 +143,7 @@ class ReceivedPublishesTest {
     }
 
     private CompletableFuture<Void> accept(ReceivedPublishes by, int packetId, String freshId) {
-        return by.accept(packetId, "key", freshId, id -> {
+        return by.accept(packetId, 0, "key", freshId, id -> {
             written.add(id);
             return kafka;
         });

@@ -261,6 +261,7 @@ final class SimulatedClient {
                     session.duplicate(packetId)
                             .orElseGet(() -> session.accept(
                                     packetId,
+                                    0,
                                     "key",
                                     freshId,
                                     publicationId -> edge.write("up", 2, publicationId, payload))),

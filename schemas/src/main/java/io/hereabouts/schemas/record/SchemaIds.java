@@ -89,7 +89,7 @@ public final class SchemaIds {
     public static final int RELAYED_PUBLICATION = BASE + 31;
     public static final int TRACKED_ENTITY = BASE + 32;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
-    public static final int SESSION_CURSOR = BASE + 34;
+    public static final int SESSION_CURSOR = BASE + 52;
     public static final int EDGE_LEASE = BASE + 35;
     public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 37;
@@ -135,6 +135,7 @@ public final class SchemaIds {
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
             Map.entry(DELIVERY_WITHOUT_LEADER_EPOCH, "delivery-3.0.avsc"),
             Map.entry(BASE + 19, "edge_checkpoint-3.0.avsc"),
+            Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 11, "edge_lease-2.0.avsc"),
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),

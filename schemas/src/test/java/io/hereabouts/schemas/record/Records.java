@@ -103,7 +103,10 @@ final class Records {
                         r.nextBoolean() ? null : number(r),
                         text(r),
                         r.nextBoolean(),
-                        list(r, () -> new ReceivedPublish(integer(r), text(r), r.nextBoolean(), text(r), number(r))),
+                        list(
+                                r,
+                                () -> new ReceivedPublish(
+                                        integer(r), text(r), r.nextBoolean(), text(r), number(r), integer(r))),
                         null,
                         r.nextBoolean() ? null : queue(r),
                         null);

@@ -78,6 +78,7 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_035, -4_802_135_765_081_226_009L),
                         Map.entry(1_000_000_050, -5_878_413_382_301_761_590L),
                         Map.entry(1_000_000_051, 4_403_404_689_148_442_558L),
+                        Map.entry(1_000_000_052, -3_570_069_119_715_826_778L),
                         Map.entry(1_000_000_039, 6_605_750_040_826_970_139L),
                         Map.entry(1_000_000_037, 9_181_113_340_589_157_313L)));
     }
@@ -99,7 +100,7 @@ class SchemaIdsTest {
         byte[] framed = HexFormat.of().parseHex("003b9aca1b" + "78000000" + "020202610100" + "000000");
 
         assertThat(Framing.decode(framed, SessionCursor.class).getReceived())
-                .containsExactly(new ReceivedPublish(1, "a", true, "", 0L));
+                .containsExactly(new ReceivedPublish(1, "a", true, "", 0L, 0));
     }
 
     @Test

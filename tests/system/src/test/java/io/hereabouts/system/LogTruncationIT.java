@@ -126,7 +126,7 @@ class LogTruncationIT {
         EmbeddedStack stack = startStack();
         LogFiles flushed;
         try (RawMqtt device = RawMqtt.withSession(stack.mqttPort(), "device")) {
-            assertThat(device.publishQos2(1, "t", "x", "old")).isZero();
+            assertThat(device.publishQos2(1, "t", "x", "open")).isZero();
             flushed = LogFiles.measure(logs);
             device.release(1);
         }
@@ -146,8 +146,28 @@ class LogTruncationIT {
         MqttTestClient subscriber = client(restarted, "subscriber").connect();
         subscriber.subscribe("t", AT_LEAST_ONCE);
         try (RawMqtt device = RawMqtt.withSession(restarted.mqttPort(), "device")) {
+            assertThat(device.publishQos2(1, "t", "x", "open")).isZero();
+        }
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("open"));
+    }
+
+    @Test
+    void shouldAcceptANewMessageWhosePacketIdABackupStillHolds() throws Exception {
+        try (EmbeddedStack stack = startStack();
+                RawMqtt device = RawMqtt.withSession(stack.mqttPort(), "device")) {
+            assertThat(device.publishQos2(1, "t", "x", "released after the backup"))
+                    .isZero();
+            assertThat(device.publishQos2(2, "t", "x", "resent")).isZero();
+        }
+
+        EmbeddedStack restored = startStack();
+        MqttTestClient subscriber = client(restored, "subscriber").connect();
+        subscriber.subscribe("t", AT_LEAST_ONCE);
+        try (RawMqtt device = RawMqtt.withSession(restored.mqttPort(), "device")) {
+            assertThat(device.publishAgain(2, 2, "t", "x", "resent")).isZero();
             assertThat(device.publishQos2(1, "t", "x", "new")).isZero();
         }
+
         await().untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("new"));
     }
 
