@@ -114,6 +114,7 @@ class DeletedPublicationsIT {
             }
             publisher.publishNow(CAR, "a", "after");
             edge.await("what comes after", SOON, () -> edge.log().received().containsKey("after"));
+            edge.await("the report of the loss", SOON, edge::wasToldOfLoss);
             assertThat(behind.dead()).isEmpty();
         }
         assertThat(edge.log().received()).containsOnlyKeys("before", OTHER + 0, "after");

@@ -25,6 +25,7 @@ final class TestEdge implements AutoCloseable {
     private final TopicPartition partition;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final EdgeDeliveries log = new EdgeDeliveries();
+    private boolean wasToldOfLoss;
 
     private TestEdge(String id, TopicPartition partition, KafkaConsumer<byte[], byte[]> consumer) {
         this.id = id;
@@ -72,9 +73,15 @@ final class TestEdge implements AutoCloseable {
         await("end " + end, Duration.ofSeconds(30), () -> consumer.position(partition) >= end);
     }
 
+    boolean wasToldOfLoss() {
+        return wasToldOfLoss;
+    }
+
     void poll(Duration wait) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(wait)) {
-            if (!Keys.isProbe(record.key())) {
+            if (Keys.isPossibleLoss(record)) {
+                wasToldOfLoss = true;
+            } else if (!Keys.isProbe(record.key())) {
                 log.take(record.key(), record.value());
             }
         }
