@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,7 +87,6 @@ class AlmostFullDiskIT {
 
     /** This test is slow because Kafka deletes nothing in the first 30 s after its start. */
     @Test
-    @Tag("slow")
     void shouldRecoverWhenUpIsRestartedWithAShorterRetention() throws Exception {
         try (EmbeddedStack stack = up("1d");
                 var subscriber = new VerifyingSubscriber(stack.mqttPort(), Cluster.CITY);

@@ -51,7 +51,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,7 +132,6 @@ class TrackerTruncationIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldContinueAtTheDivergentOffsetsWhileRunning() throws Exception {
         launch();
         Set<String> state = followState();
@@ -147,7 +145,6 @@ class TrackerTruncationIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldReplaceTheTransactionalIdWhileRunning() throws Exception {
         launch();
 
