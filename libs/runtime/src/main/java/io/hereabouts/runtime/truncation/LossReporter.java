@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -33,6 +34,7 @@ public final class LossReporter implements AutoCloseable {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
+    private final AtomicBoolean isDeletionQueued = new AtomicBoolean();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(CLIENT_ID));
 
@@ -48,7 +50,13 @@ public final class LossReporter implements AutoCloseable {
 
     /** Tells all subscribers, in the background, that Kafka has deleted publications before they were routed. */
     public void deletedBeforeRouting() {
-        inBackground(this::notifyEdges);
+        // Losses in many partitions share one report, because each report makes every edge visit all its sessions.
+        if (!isDeletionQueued.getAndSet(true)) {
+            inBackground(() -> {
+                isDeletionQueued.set(false);
+                notifyEdges();
+            });
+        }
     }
 
     /** Reports truncations, unless they have been reported already, and returns when Kafka has stored the report. */
