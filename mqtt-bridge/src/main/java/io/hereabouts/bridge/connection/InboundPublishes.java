@@ -62,7 +62,7 @@ final class InboundPublishes implements PublishIntake {
     @Override
     public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
         if (message.qos() == 2) {
-            received.forgetIfOther(packetId, message.checksum());
+            received.forgetIfReused(packetId, message.checksum());
             Optional<CompletableFuture<Void>> original = received.duplicate(packetId);
             if (original.isPresent()) {
                 return original.get();

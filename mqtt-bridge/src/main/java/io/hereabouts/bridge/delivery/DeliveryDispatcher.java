@@ -45,7 +45,10 @@ public final class DeliveryDispatcher {
     private final Watermarks watermarks;
     private long startOffset;
 
-    /** The end of the log in Kafka until the first batch has been dispatched. No valid cursor lies beyond it. */
+    /**
+     * The highest offset of the deliveries that a session's stored cursor can have when the edge starts, unless Kafka
+     * has truncated the log. This limit no longer applies once a batch has been dispatched.
+     */
     private long highestRestorable;
 
     private volatile LogPosition position;

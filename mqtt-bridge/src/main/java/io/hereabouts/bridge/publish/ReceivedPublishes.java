@@ -74,7 +74,7 @@ public final class ReceivedPublishes {
     }
 
     /** The number of packet ids that a session may keep even if the memory for sessions is full. */
-    private static final int OWN_PACKET_IDS = 4;
+    private static final int GUARANTEED_PACKET_IDS = 4;
 
     private final LongSupplier kafkaTime;
     private final BooleanSupplier hasMemory;
@@ -120,7 +120,7 @@ public final class ReceivedPublishes {
     /** Returns whether the session may keep this packet id. The ids of a persistent session outlive the connection. */
     synchronized boolean hasMemoryFor(int packetId) {
         return !persistent
-                || byPacketId.size() < OWN_PACKET_IDS
+                || byPacketId.size() < GUARANTEED_PACKET_IDS
                 || byPacketId.containsKey(packetId)
                 || hasMemory.getAsBoolean();
     }
@@ -160,7 +160,7 @@ public final class ReceivedPublishes {
      * Frees a restored packet id if the client now uses it for a message with another checksum. The session was then
      * restored from a backup or after a power cut, and has missed the PUBREL, although no truncation may be evident.
      */
-    public synchronized void forgetIfOther(int packetId, int checksum) {
+    public synchronized void forgetIfReused(int packetId, int checksum) {
         Entry entry = byPacketId.get(packetId);
         if (entry != null && entry.isRestored && entry.checksum != 0 && entry.checksum != checksum) {
             byPacketId.remove(packetId);
@@ -181,7 +181,7 @@ public final class ReceivedPublishes {
      * Records the packet id of a PUBLISH, and writes its publication. In a persistent session, the write waits until
      * the packet id is stored. The result completes when Kafka has stored the publication.
      *
-     * @param checksum identifies the content of the PUBLISH for {@link #forgetIfOther}
+     * @param checksum identifies the content of the PUBLISH for {@link #forgetIfReused}
      * @param key the key of the publication in Kafka
      * @param freshId the {@code publication-id} to use, unless an earlier attempt has already assigned one
      * @param write writes the publication with the given {@code publication-id}

@@ -42,7 +42,7 @@ final class RoutingWatermark {
     private final TopicCatalogue topics;
     private final TopicPartition deliveries;
     private final Supplier<LogPosition> dispatched;
-    private final Map<Source, Long> ends = new HashMap<>();
+    private final Map<Source, Long> publicationEnds = new HashMap<>();
     private Map<Source, Long> reached = Map.of();
     private Map<Source, Long> committed = Map.of();
     private int committedIn;
@@ -98,7 +98,7 @@ final class RoutingWatermark {
 
     /** Records the current end of a partition of {@code publications}. */
     void endsAt(SourcePosition position) {
-        ends.put(new Source(position.generation(), position.partition()), position.offset());
+        publicationEnds.put(new Source(position.generation(), position.partition()), position.offset());
     }
 
     private void reached() {
@@ -133,12 +133,12 @@ final class RoutingWatermark {
                 int partition = position.partition();
                 Source source = new Source(generation.number(), partition);
                 // An offset beyond the end of the partition proves nothing, because it may precede a log truncation.
-                long last = ends.getOrDefault(source, Long.MAX_VALUE);
+                long endOffset = publicationEnds.getOrDefault(source, Long.MAX_VALUE);
                 Watermarks seen = dispatched.get().watermarks();
                 long routed = reached.getOrDefault(source, 0L);
                 return (seen.covers(generation.number(), partition, position.offset())
-                                && !seen.covers(generation.number(), partition, last))
-                        || (routed > position.offset() && routed <= last);
+                                && !seen.covers(generation.number(), partition, endOffset))
+                        || (routed > position.offset() && routed <= endOffset);
             }
         }
         return false;
