@@ -41,7 +41,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.2.2</kafka.version>
     <avro.version>1.12.2</avro.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
     <commonmark.version>0.33.0</commonmark.version>

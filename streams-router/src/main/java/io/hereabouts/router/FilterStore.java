@@ -163,6 +163,9 @@ final class FilterStore implements StateStore {
     }
 
     @Override
+    public void flush() {}
+
+    @Override
     public boolean persistent() {
         return false;
     }

@@ -64,6 +64,9 @@ final class CommitHook implements StateStore, CachedStateStore<Void, Void> {
     }
 
     @Override
+    public void flush() {}
+
+    @Override
     public boolean persistent() {
         return false;
     }

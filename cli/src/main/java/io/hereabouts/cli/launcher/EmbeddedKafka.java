@@ -36,19 +36,6 @@ public final class EmbeddedKafka implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKafka.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-    static {
-        try {
-            TransactionMarkerPatch.apply();
-        } catch (LinkageError e) {
-            // A plain LinkageError means that Kafka was already loaded, as in tests that have started another kind of
-            // broker in the same JVM. A more specific error, such as a VerifyError, means that the patch is broken.
-            if (e.getClass() != LinkageError.class) {
-                throw e;
-            }
-            LOG.warn("The embedded Kafka runs without the patch for KAFKA-20734: {}", e.getMessage());
-        }
-    }
-
     private final KafkaRaftServer server;
     private final int port;
 
