@@ -97,7 +97,6 @@ final class Language {
      */
     record Compiled(
             CelRuntime.Program program,
-            Shortcut shortcut,
             long passes,
             CelType resultType,
             Set<String> identifiers,
@@ -130,8 +129,7 @@ final class Language {
         /** Evaluates a Boolean expression. */
         Verdict test(CelVariableResolver variables) {
             try {
-                Object result = shortcut.evaluate(variables);
-                return (result == null ? program.eval(variables) : result) instanceof Boolean holds
+                return program.eval(variables) instanceof Boolean holds
                         ? (holds ? Verdict.TRUE : Verdict.FALSE)
                         : Verdict.FAILED;
             } catch (CelEvaluationException e) {
@@ -274,13 +272,8 @@ final class Language {
                         "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(
-                    cel.createProgram(tree),
-                    Shortcut.of(tree.getExpr()),
-                    passes,
-                    tree.getResultType(),
-                    identifiersOf(tree),
-                    tree);
+            return new Compiled(cel.createProgram(tree), passes, tree.getResultType(), identifiersOf(tree), tree);
+
         } catch (CelValidationException e) {
             rejectForeignOperators(expression);
             CelIssue first = e.getErrors().get(0);

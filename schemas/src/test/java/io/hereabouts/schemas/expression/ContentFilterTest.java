@@ -67,6 +67,11 @@ class ContentFilterTest {
         payload.speed * 2 > 100 && 100 - payload.speed == 43 && payload.speed % 2 == 1; TRUE
         payload.speed / 2 == 28.5 && payload.speed in [56, 57] && 7 / 2 == 3; TRUE
         payload.speed > 60; FALSE
+        payload.speed == '57'; FALSE
+        payload.speed > '50'; FAILED
+        payload.speed > 50 && payload.height > 2; FAILED
+        payload.speed > 60 && payload.height > 2; FALSE
+        payload.height > 2 || payload.speed > 50; TRUE
         topic.contains('/') && ('ä long text that ends with ' + topic).contains('text that ends with a/b'); TRUE
         ('a long text that ends with ' + topic).contains('text that ends with a/c'); FALSE
         'a' in payload.tags && payload.car.electric && payload.none == null; TRUE
