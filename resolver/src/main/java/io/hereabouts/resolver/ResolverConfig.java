@@ -10,8 +10,6 @@ import java.util.List;
 /**
  * The settings of one resolver. Immutable.
  *
- * @param groupId the first part of the consumer group's name; the resolvers of one group divide the neighborhoods among
- *     themselves
  * @param threads the number of neighborhoods that are resolved at the same time for one user, at least 1
  * @param linger how long the slices of a neighborhood stay in Kafka after its last interest is withdrawn, not negative
  * @param sessionTimeout the time without a heartbeat of this resolver after which another resolver takes over, 1 s to 5
@@ -25,7 +23,6 @@ import java.util.List;
 public record ResolverConfig(
         KafkaConnection kafka,
         TopicCatalogue topics,
-        String groupId,
         int threads,
         Duration linger,
         Duration sessionTimeout,
@@ -43,9 +40,6 @@ public record ResolverConfig(
      */
     public ResolverConfig {
         List<String> problems = new ArrayList<>();
-        if (groupId.isBlank()) {
-            problems.add("resolver.group is blank, expected a name");
-        }
         if (threads < 1) {
             problems.add("resolver.threads is " + threads + ", expected at least 1");
         }
@@ -68,15 +62,14 @@ public record ResolverConfig(
     }
 
     /**
-     * Returns the default settings: the group {@code <prefix>resolver}, 2 threads, a linger time of 1 min, a session
-     * timeout of 10 s, at most 10,000 unfinished requests, and an edge expiry of 1 h. A thread counts as stuck after 1
-     * min, and a position is recent for 5 min.
+     * Returns the default settings: 2 threads, a linger time of 1 min, a session timeout of 10 s, at most 10,000
+     * unfinished requests, and an edge expiry of 1 h. A thread counts as stuck after 1 min, and a position is recent
+     * for 5 min.
      */
     public static ResolverConfig withDefaults(KafkaConnection kafka, TopicCatalogue topics) {
         return new ResolverConfig(
                 kafka,
                 topics,
-                topics.prefix() + "resolver",
                 2,
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(10),
@@ -91,7 +84,6 @@ public record ResolverConfig(
         return new ResolverConfig(
                 kafka,
                 topics.at(generation),
-                groupId,
                 threads,
                 linger,
                 sessionTimeout,
@@ -103,82 +95,37 @@ public record ResolverConfig(
 
     /** Returns the name of the consumer group. Each generation of the Kafka topics has its own group. */
     public String group() {
-        return groupId + topics.generation().suffix();
+        return topics.resolverGroup();
     }
 
     public ResolverConfig withThreads(int newThreads) {
         return new ResolverConfig(
-                kafka,
-                topics,
-                groupId,
-                newThreads,
-                linger,
-                sessionTimeout,
-                maxPending,
-                edgeExpiry,
-                stuckAfter,
-                positionMaxAge);
+                kafka, topics, newThreads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter, positionMaxAge);
     }
 
     public ResolverConfig withLinger(Duration newLinger) {
         return new ResolverConfig(
-                kafka,
-                topics,
-                groupId,
-                threads,
-                newLinger,
-                sessionTimeout,
-                maxPending,
-                edgeExpiry,
-                stuckAfter,
-                positionMaxAge);
+                kafka, topics, threads, newLinger, sessionTimeout, maxPending, edgeExpiry, stuckAfter, positionMaxAge);
     }
 
     public ResolverConfig withSessionTimeout(Duration newTimeout) {
         return new ResolverConfig(
-                kafka,
-                topics,
-                groupId,
-                threads,
-                linger,
-                newTimeout,
-                maxPending,
-                edgeExpiry,
-                stuckAfter,
-                positionMaxAge);
+                kafka, topics, threads, linger, newTimeout, maxPending, edgeExpiry, stuckAfter, positionMaxAge);
     }
 
     public ResolverConfig withEdgeExpiry(Duration newExpiry) {
         return new ResolverConfig(
-                kafka,
-                topics,
-                groupId,
-                threads,
-                linger,
-                sessionTimeout,
-                maxPending,
-                newExpiry,
-                stuckAfter,
-                positionMaxAge);
+                kafka, topics, threads, linger, sessionTimeout, maxPending, newExpiry, stuckAfter, positionMaxAge);
     }
 
     /** Returns a copy with a different limit on the CPU time that a thread may use without progress. */
     public ResolverConfig withStuckAfter(Duration cpuTime) {
         return new ResolverConfig(
-                kafka,
-                topics,
-                groupId,
-                threads,
-                linger,
-                sessionTimeout,
-                maxPending,
-                edgeExpiry,
-                cpuTime,
-                positionMaxAge);
+                kafka, topics, threads, linger, sessionTimeout, maxPending, edgeExpiry, cpuTime, positionMaxAge);
     }
 
     public ResolverConfig withPositionMaxAge(Duration maxAge) {
         return new ResolverConfig(
-                kafka, topics, groupId, threads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter, maxAge);
+                kafka, topics, threads, linger, sessionTimeout, maxPending, edgeExpiry, stuckAfter, maxAge);
     }
 }

@@ -19,7 +19,6 @@ class ResolverConfigTest {
                 .isEqualTo(new ResolverConfig(
                         KAFKA,
                         TOPICS,
-                        "hereabouts.resolver",
                         2,
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(10),
@@ -34,7 +33,6 @@ class ResolverConfigTest {
         assertThatThrownBy(() -> new ResolverConfig(
                         KAFKA,
                         TOPICS,
-                        " ",
                         0,
                         Duration.ofMillis(-1),
                         Duration.ofMillis(999),
@@ -44,7 +42,6 @@ class ResolverConfigTest {
                         Duration.ofMinutes(5)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(
-                        "resolver.group is blank",
                         "resolver.threads is 0",
                         "neighborhood.linger is PT-0.001S",
                         "resolver.session-timeout is PT0.999S",

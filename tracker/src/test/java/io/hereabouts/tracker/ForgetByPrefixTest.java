@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.runtime.expansion.StateMigration;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.nio.file.Path;

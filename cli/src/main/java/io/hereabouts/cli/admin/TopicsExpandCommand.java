@@ -3,9 +3,9 @@ package io.hereabouts.cli.admin;
 import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.cli.expansion.LeaseHolder;
-import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.runtime.expansion.LeaseHolder;
+import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -81,11 +81,10 @@ final class TopicsExpandCommand implements Callable<Integer> {
         Wiring wiring = Wiring.of(settings);
         Connections.kafka(settings);
         PrintWriter out = spec.commandLine().getOut();
-        try (PartitionExpansion expansion =
-                new PartitionExpansion(wiring, without, Duration.ofSeconds(timeout), line -> {
-                    out.println(line);
-                    out.flush();
-                })) {
+        try (PartitionExpansion expansion = wiring.expansion(without, Duration.ofSeconds(timeout), line -> {
+            out.println(line);
+            out.flush();
+        })) {
             if (dryRun) {
                 explain(expansion, wiring.topics(), out);
             } else if (abort) {

@@ -10,6 +10,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStore;
+import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -25,6 +26,8 @@ import io.hereabouts.world.postgis.PostgisConnection;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The configurations of all components, derived from the user's settings. All invalid settings are reported together.
@@ -101,6 +104,18 @@ public record Wiring(
         return settings.world().kind() == StackSettings.Kind.POSTGIS
                 ? HistoryDatabase.postgis(postgis)
                 : HistoryDatabase.embedded(settings.data().resolve("history"));
+    }
+
+    /** Returns a new {@link PartitionExpansion} with these arguments, which the caller must close. */
+    public PartitionExpansion expansion(Set<String> ignoredEdges, Duration timeout, Consumer<String> progress) {
+        return new PartitionExpansion(
+                kafka, topics, router.edgeTimeout(), this::hasHistoryRule, ignoredEdges, timeout, progress);
+    }
+
+    private boolean hasHistoryRule() {
+        try (RulesStore rules = new RulesStore(kafka, topics)) {
+            return rules.newest().hasHistoryRule();
+        }
     }
 
     /** Returns a new monitor, which the caller must close. */

@@ -217,7 +217,7 @@ class EdgeRemovalIT {
     @Test
     void shouldWaitForResolversAndThenForRouters() throws Exception {
         heartbeat(EXPIRY);
-        commit(config.groupId(), TOPICS.interests(), 0);
+        commit(config.group(), TOPICS.interests(), 0);
         commit(TOPICS.routerGroup(), TOPICS.filters(), 0);
         removal.begin(edge);
         removal.resume(edge);
@@ -225,7 +225,7 @@ class EdgeRemovalIT {
                 .as("no resolver has read that the interests are gone")
                 .isEqualTo(RemovalPhase.WAITING);
 
-        commit(config.groupId(), TOPICS.interests(), 1_000);
+        commit(config.group(), TOPICS.interests(), 1_000);
         send(TOPICS.filters(), "I|n|air/#|" + edge);
         removal.resume(edge);
         assertThat(phase()).as("no router has read that the filters are gone").isEqualTo(RemovalPhase.WAITING);

@@ -233,6 +233,11 @@ public record TopicCatalogue(
         return routerGroups() + generation.suffix();
     }
 
+    /** Returns the consumer group of the resolvers of this generation. */
+    public String resolverGroup() {
+        return prefix + "resolver" + generation.suffix();
+    }
+
     /**
      * Returns the consumer group of the trackers of this generation, which is also their Kafka Streams application id.
      */

@@ -3,8 +3,8 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
@@ -145,8 +145,8 @@ class FailoverIT {
             }
         };
         try (LoadRun run = load.begin(Math.min(PER_SECOND, 1_000), mqttPublishers);
-                PartitionExpansion expansion = new PartitionExpansion(
-                        Wiring.of(cluster.settings()), Set.of(), Duration.ofMinutes(5), killAtTheSwitch)) {
+                PartitionExpansion expansion =
+                        Wiring.of(cluster.settings()).expansion(Set.of(), Duration.ofMinutes(5), killAtTheSwitch)) {
             run.awaitDeliveries();
 
             expansion.to(PARTITIONS + 1);

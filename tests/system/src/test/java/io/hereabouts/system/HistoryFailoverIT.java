@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.schemas.kafka.Generation;
@@ -171,7 +170,7 @@ class HistoryFailoverIT {
         long ends = System.nanoTime() + outage.toNanos();
         input.part(1, 4).replay(cluster, directory);
         awaitLiveDeliveryAndEvent(input, "van/before");
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), Duration.ofSeconds(1), line -> {})) {
+        try (var expansion = stack.wiring().expansion(Set.of(), Duration.ofSeconds(1), line -> {})) {
             // An earlier step may time out too. The next attempt then resumes the expansion.
             await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> expansion.to(3))
                     .isInstanceOf(TimeoutException.class)
@@ -191,7 +190,7 @@ class HistoryFailoverIT {
 
     private void finishAndCompare(HistoryInput input) throws Exception {
         List<String> steps = new ArrayList<>();
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, steps::add)) {
+        try (var expansion = stack.wiring().expansion(Set.of(), TIMEOUT, steps::add)) {
             expansion.to(3);
         }
         assertThat(steps).as("a second copy would overwrite newer state").noneMatch(step -> step.startsWith("copied"));

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Started;
@@ -142,8 +142,8 @@ class PartitionExpansionIT {
         cluster = new Cluster(directory, 1);
         TopicAdmin admin = cluster.add(new TopicAdmin(cluster.kafka, cluster.topics));
         TopicCatalogue second = cluster.topics.at(new Generation(2, 5));
-        PartitionExpansion expansion = cluster.add(
-                new PartitionExpansion(Wiring.of(cluster.settings()), Set.of(), Duration.ofSeconds(1), line -> {}));
+        PartitionExpansion expansion =
+                cluster.add(Wiring.of(cluster.settings()).expansion(Set.of(), Duration.ofSeconds(1), line -> {}));
         // This simulates an expansion that was killed after creating its Kafka topics and before recording the new
         // generation.
         admin.create(second.ofGeneration());
@@ -175,12 +175,11 @@ class PartitionExpansionIT {
 
     /** Runs the command, and throws {@link Killed} after the first step whose description passes the test. */
     private void run(Attempt attempt, Predicate<String> killsAfter) throws Exception {
-        try (PartitionExpansion expansion =
-                new PartitionExpansion(Wiring.of(cluster.settings()), Set.of(), TIMEOUT, step -> {
-                    if (killsAfter.test(step)) {
-                        throw new Killed();
-                    }
-                })) {
+        try (PartitionExpansion expansion = Wiring.of(cluster.settings()).expansion(Set.of(), TIMEOUT, step -> {
+            if (killsAfter.test(step)) {
+                throw new Killed();
+            }
+        })) {
             attempt.with(expansion);
         }
     }

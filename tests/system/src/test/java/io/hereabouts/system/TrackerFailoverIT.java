@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.cli.expansion.PartitionExpansion;
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
@@ -339,7 +338,7 @@ class TrackerFailoverIT {
         tracker.close();
         publish("fleet/gps", "van/2", AT_THE_DEPOT);
 
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), Duration.ofSeconds(2), line -> {})) {
+        try (var expansion = stack.wiring().expansion(Set.of(), Duration.ofSeconds(2), line -> {})) {
             // An earlier step may time out too. The next attempt then resumes the expansion.
             await().untilAsserted(
                             () -> assertThatThrownBy(() -> expansion.to(3)).hasMessageContaining("start a tracker"));
@@ -364,7 +363,7 @@ class TrackerFailoverIT {
     }
 
     private void expand() throws Exception {
-        try (var expansion = new PartitionExpansion(stack.wiring(), Set.of(), TIMEOUT, line -> {})) {
+        try (var expansion = stack.wiring().expansion(Set.of(), TIMEOUT, line -> {})) {
             expansion.to(3);
         }
     }

@@ -371,7 +371,7 @@ public final class TopicAdmin implements AutoCloseable {
                 .toList();
     }
 
-    static List<TopicPartition> partitions(String topic, int count) {
+    public static List<TopicPartition> partitions(String topic, int count) {
         return IntStream.range(0, count)
                 .mapToObj(p -> new TopicPartition(topic, p))
                 .toList();

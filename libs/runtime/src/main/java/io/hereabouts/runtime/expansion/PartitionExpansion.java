@@ -1,16 +1,14 @@
-package io.hereabouts.cli.expansion;
+package io.hereabouts.runtime.expansion;
 
-import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
 import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
-import io.hereabouts.tracker.StateMigration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -45,8 +44,10 @@ public final class PartitionExpansion implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-    private final Wiring wiring;
+    private final KafkaConnection kafka;
     private final TopicCatalogue topics;
+    private final Duration edgeTimeout;
+    private final BooleanSupplier recordsHistory;
     private final Set<String> ignoredEdges;
     private final Duration timeout;
     private final Consumer<String> progress;
@@ -56,28 +57,39 @@ public final class PartitionExpansion implements AutoCloseable {
     /**
      * Connects to Kafka, without changing anything.
      *
+     * @param edgeTimeout the time without a heartbeat after which an edge is reported as silent
+     * @param recordsHistory tells whether the rules currently have a history rule, whose recorder must be waited for
      * @param ignoredEdges the ids of edges that the expansion does not wait for, because they will never write again
      * @param timeout the maximum duration of each step
      * @param progress receives a line for each completed step, and for each long wait
      */
-    public PartitionExpansion(Wiring wiring, Set<String> ignoredEdges, Duration timeout, Consumer<String> progress) {
-        this.wiring = wiring;
-        this.topics = wiring.topics();
+    public PartitionExpansion(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            Duration edgeTimeout,
+            BooleanSupplier recordsHistory,
+            Set<String> ignoredEdges,
+            Duration timeout,
+            Consumer<String> progress) {
+        this.kafka = kafka;
+        this.topics = topics;
+        this.edgeTimeout = edgeTimeout;
+        this.recordsHistory = recordsHistory;
         this.ignoredEdges = Set.copyOf(ignoredEdges);
         this.timeout = timeout;
         this.progress = progress;
-        this.admin = new GenerationAdmin(wiring.kafka());
-        this.edges = new EdgesLog(wiring.kafka(), "hereabouts-expand-edges", topics);
+        this.admin = new GenerationAdmin(kafka);
+        this.edges = new EdgesLog(kafka, "hereabouts-expand-edges", topics);
     }
 
     /** Reads the current generation, and the state of any expansion in progress, from Kafka. */
     public Generations now() throws InterruptedException, TimeoutException {
-        return GenerationsTopic.read(wiring.kafka(), topics, READ_TIMEOUT);
+        return GenerationsTopic.read(kafka, topics, READ_TIMEOUT);
     }
 
     /** Returns the edges that an expansion waits for: all that hold a lease and are not ignored. */
     public List<LeaseHolder> edges() {
-        return LeaseHolder.all(edges, wiring.router().edgeTimeout()).stream()
+        return LeaseHolder.all(edges, edgeTimeout).stream()
                 .filter(holder -> !ignoredEdges.contains(holder.edge().value()))
                 .toList();
     }
@@ -135,7 +147,7 @@ public final class PartitionExpansion implements AutoCloseable {
             }
         }
         if (now.next().isPresent()) {
-            GenerationsTopic.write(wiring.kafka(), topics, now.aborted());
+            GenerationsTopic.write(kafka, topics, now.aborted());
             progress.accept("aborted " + now.next().get());
         }
         // A killed expansion may have created the Kafka topics of a generation before it recorded that generation.
@@ -174,7 +186,7 @@ public final class PartitionExpansion implements AutoCloseable {
         if (admin.partitionsOf(current.trackerChangelog().name()).isPresent()) {
             needed.add(next.trackerChangelog());
         }
-        try (TopicAdmin creator = new TopicAdmin(wiring.kafka(), topics)) {
+        try (TopicAdmin creator = new TopicAdmin(kafka, topics)) {
             List<String> created = creator.create(needed);
             List<String> problems = creator.check(needed.stream()
                     .filter(topic -> !created.contains(topic.name()))
@@ -184,7 +196,7 @@ public final class PartitionExpansion implements AutoCloseable {
                         + "; if these Kafka topics are left from an earlier expansion, remove them with --abort");
             }
         }
-        GenerationsTopic.write(wiring.kafka(), topics, preparing);
+        GenerationsTopic.write(kafka, topics, preparing);
         progress.accept(
                 "created " + next.publications() + " and " + next.filters() + " with " + partitions + " partitions");
         return preparing;
@@ -192,15 +204,11 @@ public final class PartitionExpansion implements AutoCloseable {
 
     private Generations switchOver(Generations now) throws ExecutionException, InterruptedException, TimeoutException {
         Generation next = now.next().orElseThrow();
-        await(
-                "a router of " + next,
-                () -> admin.isStable(wiring.router().at(next).group()));
-        await(
-                "a resolver of " + next,
-                () -> admin.isStable(wiring.resolver().at(next).group()));
+        await("a router of " + next, () -> admin.isStable(topics.at(next).routerGroup()));
+        await("a resolver of " + next, () -> admin.isStable(topics.at(next).resolverGroup()));
         awaitEdges("whose interests are not all active in " + next, lease -> lease.ready() >= next.number());
         Generations switched = now.switched();
-        GenerationsTopic.write(wiring.kafka(), topics, switched);
+        GenerationsTopic.write(kafka, topics, switched);
         progress.accept("all interests are active in " + next
                 + ": publications go there, and are delivered when it takes over");
         return switched;
@@ -214,11 +222,10 @@ public final class PartitionExpansion implements AutoCloseable {
             awaitQuiescence(old);
             admin.closeForWrites(old);
             progress.accept(old.publications() + " is closed for writes");
-            String group = wiring.router().at(now.current()).group();
-            await("the routers to finish " + old.publications(), () -> admin.lag(group, old) == 0);
+            await("the routers to finish " + old.publications(), () -> admin.lag(old.routerGroup(), old) == 0);
         }
         Generations completed = now.completed();
-        GenerationsTopic.write(wiring.kafka(), topics, completed);
+        GenerationsTopic.write(kafka, topics, completed);
         progress.accept("all of " + now.current() + " is routed: " + next + " takes over");
         return completed;
     }
@@ -263,24 +270,24 @@ public final class PartitionExpansion implements AutoCloseable {
     private void migrateTrackerState(Generation from, Generation to)
             throws ExecutionException, InterruptedException, TimeoutException {
         TopicCatalogue old = topics.at(from);
-        try (StateMigration migration = new StateMigration(wiring.kafka(), old, topics.at(to))) {
-            await(
-                    "the trackers to finish " + old.publications(),
-                    () -> !migration.hasBacklog() && admin.isEmpty(old.trackerGroup()),
-                    () -> admin.isEmpty(old.trackerGroup())
-                            ? "; none is running: start a tracker, or delete the consumer group " + old.trackerGroup()
-                                    + " to skip the rest"
-                            : "");
-            migration.copy(records -> progress.accept("copied " + records + " records of the trackers' state"));
-        }
+        await(
+                "the trackers to finish " + old.publications(),
+                () -> !admin.hasTrackerBacklog(old) && admin.isEmpty(old.trackerGroup()),
+                () -> admin.isEmpty(old.trackerGroup())
+                        ? "; none is running: start a tracker, or delete the consumer group " + old.trackerGroup()
+                                + " to skip the rest"
+                        : "");
+        StateMigration.copy(
+                kafka,
+                old,
+                topics.at(to),
+                records -> progress.accept("copied " + records + " records of the trackers' state"));
     }
 
     /** Waits until the old generation is in the history. Deliveries and events do not wait for this step. */
     private void awaitRecorder(TopicCatalogue old) throws ExecutionException, InterruptedException, TimeoutException {
-        try (RulesStore rules = new RulesStore(wiring.kafka(), topics)) {
-            if (!rules.newest().hasHistoryRule()) {
-                return;
-            }
+        if (!recordsHistory.getAsBoolean()) {
+            return;
         }
         await(
                 "the recorder to finish " + old.publications(),
@@ -331,11 +338,8 @@ public final class PartitionExpansion implements AutoCloseable {
     }
 
     private List<String> groups(Generation generation) {
-        return List.of(
-                wiring.router().at(generation).group(),
-                wiring.resolver().at(generation).group(),
-                topics.at(generation).trackerGroup(),
-                topics.at(generation).recorderGroup());
+        TopicCatalogue names = topics.at(generation);
+        return List.of(names.routerGroup(), names.resolverGroup(), names.trackerGroup(), names.recorderGroup());
     }
 
     private void awaitEdges(String who, Predicate<Lease> isDone)

@@ -1,4 +1,4 @@
-package io.hereabouts.cli.expansion;
+package io.hereabouts.runtime.expansion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

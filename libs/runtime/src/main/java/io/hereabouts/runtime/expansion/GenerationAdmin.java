@@ -1,4 +1,4 @@
-package io.hereabouts.cli.expansion;
+package io.hereabouts.runtime.expansion;
 
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -86,6 +85,18 @@ final class GenerationAdmin implements AutoCloseable {
      */
     long lag(String group, TopicCatalogue topics) throws ExecutionException, InterruptedException {
         return consumerGroups.lag(group, topics.publications());
+    }
+
+    /**
+     * Returns whether the trackers still have to process publications of the generation. Returns false if their
+     * consumer group has no committed offsets, so that a system without a tracker does not wait for one.
+     */
+    boolean hasTrackerBacklog(TopicCatalogue topics) throws ExecutionException, InterruptedException {
+        var partitions = consumerGroups
+                .offsets(topics.trackerGroup(), topics.publications())
+                .values();
+        return partitions.stream().anyMatch(offsets -> offsets.committed() >= 0)
+                && partitions.stream().anyMatch(offsets -> offsets.lag() > 0);
     }
 
     /**
@@ -238,9 +249,7 @@ final class GenerationAdmin implements AutoCloseable {
     }
 
     private static List<TopicPartition> publications(TopicCatalogue topics) {
-        return IntStream.range(0, topics.partitions())
-                .mapToObj(p -> new TopicPartition(topics.publications(), p))
-                .toList();
+        return TopicAdmin.partitions(topics.publications(), topics.partitions());
     }
 
     @Override

@@ -1,8 +1,8 @@
 /**
  * Partition expansion, which moves a running system to a generation of Kafka topics with more partitions. Start with
- * {@link io.hereabouts.cli.expansion.PartitionExpansion}.
+ * {@link io.hereabouts.runtime.expansion.PartitionExpansion}.
  */
 @NullMarked
-package io.hereabouts.cli.expansion;
+package io.hereabouts.runtime.expansion;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.hereabouts.cli.expansion;
+package io.hereabouts.runtime.expansion;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.EdgeRegistry;

@@ -1,4 +1,4 @@
-package io.hereabouts.tracker;
+package io.hereabouts.runtime.expansion;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -21,40 +21,15 @@ import org.apache.kafka.common.KafkaException;
  * Moves the trackers' state to the next generation during a partition expansion. The trackers finish the publications
  * of the old generation, and then leave its consumer group. They start on the new generation when the old Kafka topic
  * {@code filters} has been deleted. Between these two moments, the caller must {@link #copy} the state.
- *
- * <p>Every method throws a {@link KafkaException} if Kafka does not answer. Not thread-safe.
  */
-public final class StateMigration implements AutoCloseable {
+public final class StateMigration {
 
     private static final int RECORDS_PER_PROGRESS = 1_000_000;
 
-    private final KafkaConnection kafka;
-    private final TopicCatalogue from;
-    private final TopicCatalogue to;
-    private final TrackerGroups groups;
-
-    /**
-     * Creates a migration between two generations, without changing anything yet. The old generation must no longer
-     * accept publications.
-     */
-    public StateMigration(KafkaConnection kafka, TopicCatalogue from, TopicCatalogue to) {
-        this.kafka = kafka;
-        this.from = from;
-        this.to = to;
-        this.groups = new TrackerGroups(kafka);
-    }
+    private StateMigration() {}
 
     private static String changelog(TopicCatalogue topics) {
         return topics.trackerChangelog().name();
-    }
-
-    /**
-     * Returns whether the trackers still have to process publications of the old generation. Returns false if their
-     * consumer group has no committed offsets, so that a system without a tracker does not wait for one.
-     */
-    public boolean hasBacklog() throws InterruptedException {
-        return groups.offsets(from).values().stream().anyMatch(offsets -> offsets.committed() >= 0)
-                && !groups.hasProcessedAll(from);
     }
 
     /**
@@ -62,8 +37,10 @@ public final class StateMigration implements AutoCloseable {
      * to its new partition. Does nothing if there is no changelog. An interrupted call can be repeated.
      *
      * @param progress receives the number of copied records after each million, and at the end
+     * @throws KafkaException if Kafka does not answer
      */
-    public void copy(LongConsumer progress) throws InterruptedException, ExecutionException {
+    static void copy(KafkaConnection kafka, TopicCatalogue from, TopicCatalogue to, LongConsumer progress)
+            throws InterruptedException, ExecutionException {
         try (TopicAdmin admin = new TopicAdmin(kafka, to)) {
             if (admin.partitionsOf(changelog(from)).isEmpty()) {
                 return;
@@ -93,17 +70,12 @@ public final class StateMigration implements AutoCloseable {
     }
 
     /**
-     * Returns the partitions of the new changelog that get a record. A {@link ForgetRequest} applies to all partitions.
-     * Its tombstone is not copied, because other partitions may not have completed the request.
+     * Returns the partitions of the new changelog that get a record. A request to forget entities applies to all
+     * partitions. Its tombstone is not copied, because other partitions may not have completed the request.
      */
-    static int[] partitionsOf(byte[] key, boolean isTombstone, int partitions) {
+    public static int[] partitionsOf(byte[] key, boolean isTombstone, int partitions) {
         return Keys.isEntity(key)
                 ? new int[] {Partitions.partitionOf(key, partitions)}
                 : IntStream.range(0, isTombstone ? 0 : partitions).toArray();
-    }
-
-    @Override
-    public void close() {
-        groups.close();
     }
 }
