@@ -32,14 +32,11 @@ x-kafka-ready: &kafka-ready
 
 services:
   kafka:
-    build:
-      context: .
-      dockerfile: deploy/docker/Dockerfile
-      target: kafka
+    image: apache/kafka:4.2.2
     stop_grace_period: 30s
     environment:
-      # Without this patch, a restart of Kafka can leave a hanging transaction; see docs/guides/production.md.
-      KAFKA_OPTS: -javaagent:/opt/patch/KAFKA-20734.jar
+      # Kafka refuses a volume with another cluster id, such as that of Hereabouts 3.0.0; see docs/guides/upgrading.md.
+      CLUSTER_ID: hereabouts-4-one-nodeA
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093

@@ -41,6 +41,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- Kafka 4.3.0 to 4.4.0 can leave hanging transactions (KAFKA-20734); see TransactionMarkersIT. -->
     <kafka.version>4.2.2</kafka.version>
     <avro.version>1.12.2</avro.version>
     <hivemq-client.version>1.3.13</hivemq-client.version>
@@ -169,24 +170,18 @@
         <exclusions>
           <exclusion><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId></exclusion>
           <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></exclusion>
-        </exclusions>
-      </dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version></dependency>
-      <dependency>
-        <groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version>
-        <!-- Of Commons Validator, the broker uses only InetAddressValidator, which needs no other library. -->
-        <exclusions>
+          <!-- Of Commons Validator, the broker uses only InetAddressValidator, which needs no other library. -->
           <exclusion><groupId>commons-beanutils</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>commons-collections</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>commons-digester</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>commons-logging</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><version>${kafka.version}</version></dependency>
-      <!-- Only TransactionMarkerPatch uses Javassist. -->
-      <dependency><groupId>org.javassist</groupId><artifactId>javassist</artifactId><version>3.33.0-GA</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.16.0</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.1.3</version></dependency>
 
@@ -604,7 +599,6 @@
                       <licenseMerge>LGPL-2.1-only | LGPL 2.1</licenseMerge>
                       <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0</licenseMerge>
                       <licenseMerge>MIT | The MIT License | SPDX-License-Identifier: MIT | Bouncy Castle Licence</licenseMerge>
-                      <licenseMerge>MPL-1.1 | MPL 1.1</licenseMerge>
                     </licenseMerges>
                   </configuration>
                 </execution>
@@ -646,7 +640,7 @@
                     </artifactItems>
                     <outputDirectory>${project.build.directory}</outputDirectory>
                     <overWriteReleases>true</overWriteReleases>
-                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-1.1.txt</includes>
+                    <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/GPL-2.0-only.txt,*/LGPL-2.1-only.txt,*/LGPL-3.0-only.txt,*/MIT.txt,*/MIT-0.txt</includes>
                   </configuration>
                 </execution>
               </executions>

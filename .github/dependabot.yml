@@ -8,24 +8,23 @@ updates:
     groups:
       patches:
         update-types: [patch]
+    ignore:
+      # These versions can leave hanging transactions (KAFKA-20734). TransactionMarkersIT tests any later version.
+      - dependency-name: "org.apache.kafka:*"
+        versions: ["[4.3.0,4.4.0]"]
 
   - package-ecosystem: github-actions
     directory: /
     schedule:
       interval: weekly
 
-  - package-ecosystem: docker
-    directory: /deploy/docker
-    schedule:
-      interval: weekly
-    allow:
-      - dependency-name: apache/kafka
-
   - package-ecosystem: docker-compose
     directory: /
     schedule:
       interval: weekly
     ignore:
+      # The image must have the version of Kafka in pom.xml.
+      - dependency-name: apache/kafka
       # A new major version of PostgreSQL cannot open an existing volume.
       - dependency-name: postgis/postgis
         update-types: ["version-update:semver-major"]

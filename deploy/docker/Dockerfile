@@ -1,6 +1,5 @@
-# Builds three images. The target 'hereabouts' contains the hereabouts command, which runs every kind of server. The
-# target 'cli' adds GDAL, which 'world import' needs for some file formats. The target 'kafka' is Apache's image with a
-# patch against hanging transactions. BuildKit is not required.
+# Builds two images. The target 'hereabouts' contains the hereabouts command, which runs every kind of server. The
+# target 'cli' adds GDAL, which 'world import' needs for some file formats. BuildKit is not required.
 
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
@@ -27,19 +26,6 @@ ENV PATH=/opt/hereabouts/bin:$PATH
 EXPOSE 1883 8000 8080 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
 ENTRYPOINT ["/opt/hereabouts/bin/hereabouts"]
-
-# Packs the class TransactionMarkerPatch as a Java agent. The fixed date lets Docker reuse the cached layer of the Kafka
-# image after other classes have changed.
-FROM build AS kafka-patch
-WORKDIR /patch
-RUN cp /src/cli/target/quick/hereabouts/lib/javassist-*.jar javassist.jar \
-    && echo 'Premain-Class: io.hereabouts.cli.launcher.TransactionMarkerPatch' >/manifest \
-    && echo 'Class-Path: javassist.jar' >>/manifest \
-    && jar --create --file KAFKA-20734.jar --manifest /manifest --date 2026-12-31T00:00:00Z \
-        -C /src/cli/target/quick/classes io/hereabouts/cli/launcher/TransactionMarkerPatch.class
-
-FROM apache/kafka:4.3.1 AS kafka
-COPY --from=kafka-patch /patch /opt/patch
 
 # GDAL is in a separate image, because it installs over a hundred packages that the servers do not need.
 FROM hereabouts AS cli

@@ -9,8 +9,7 @@ x-login: &login >-
   user_hereabouts="${KAFKA_PASSWORD}";
 
 x-broker-settings: &broker-settings
-  CLUSTER_ID: aGVyZWFib3V0cy1rYWZrYQ
-  KAFKA_OPTS: -javaagent:/opt/patch/KAFKA-20734.jar
+  CLUSTER_ID: hereabouts-4-cluster-A
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093,2@kafka-2:9093,3@kafka-3:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -40,10 +39,7 @@ x-broker-settings: &broker-settings
   KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG: *login
 
 x-broker: &broker
-  build:
-    context: .
-    dockerfile: deploy/docker/Dockerfile
-    target: kafka
+  image: apache/kafka:4.2.2
   stop_grace_period: 30s
   healthcheck:
     test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/9092"]
@@ -66,7 +62,7 @@ x-client: &client
 services:
   # Creates a self-signed certificate for the brokers unless one exists, and writes the settings file for Kafka clients.
   kafka-keys:
-    image: apache/kafka:4.3.1
+    image: apache/kafka:4.2.2
     user: root
     environment:
       PASSWORD: ${KAFKA_PASSWORD}

@@ -1,4 +1,4 @@
-# A stand-in for apache/kafka:4.3.1 (see deploy/docker/try): Kafka's jars with that image's user and paths. As in the
+# A stand-in for apache/kafka:4.2.2 (see deploy/docker/try): Kafka's jars with that image's user and paths. As in the
 # real image, Kafka's KafkaDockerWrapper turns the environment variables into the broker's configuration.
 FROM eclipse-temurin:17-jre
 COPY lib /opt/kafka/libs

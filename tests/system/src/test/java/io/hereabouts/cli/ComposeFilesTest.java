@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
@@ -27,14 +28,12 @@ class ComposeFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
-    void shouldPatchEveryKafkaBroker(String file) throws IOException {
+    void shouldRunTheTestedVersionOfKafka(String file) throws IOException {
         assertThat(services(file))
                 .filteredOn(service -> service.path("environment").has("KAFKA_NODE_ID"))
                 .isNotEmpty()
-                .allSatisfy(broker -> {
-                    assertThat(broker.at("/build/target").asText()).isEqualTo("kafka");
-                    assertThat(broker.at("/environment/KAFKA_OPTS").asText()).contains("KAFKA-20734.jar");
-                });
+                .extracting(broker -> broker.path("image").asText())
+                .containsOnly("apache/kafka:" + AppInfoParser.getVersion());
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ import org.testcontainers.kafka.KafkaContainer;
 class KafkaContainerIT {
 
     @AutoClose
-    private final KafkaContainer kafka = new KafkaContainer("apache/kafka:4.3.1");
+    private final KafkaContainer kafka = new KafkaContainer("apache/kafka:4.2.2");
 
     @TempDir
     Path directory;

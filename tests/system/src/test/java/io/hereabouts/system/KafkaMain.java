@@ -12,15 +12,9 @@ import java.util.Properties;
  */
 public final class KafkaMain {
 
-    /** If this environment variable is set, Kafka is loaded before {@link EmbeddedKafka} can patch it. */
-    static final String WITHOUT_PATCH = "KAFKA_WITHOUT_PATCH";
-
     private KafkaMain() {}
 
     public static void main(String[] args) throws Exception {
-        if (System.getenv(WITHOUT_PATCH) != null) {
-            Class.forName("org.apache.kafka.metadata.KRaftMetadataCache");
-        }
         EmbeddedKafka kafka = EmbeddedKafka.launch(
                 Path.of(args[0]), Integer.parseInt(args[1]), settings -> addListeners(settings, args));
         Runtime.getRuntime().addShutdownHook(new Thread(kafka::close));

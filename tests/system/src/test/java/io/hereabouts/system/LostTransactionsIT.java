@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
@@ -190,6 +191,7 @@ class LostTransactionsIT {
         Admin admin = started.add(Admin.create(kafka.base("test")));
         TransactionInspector inspector = started.add(new TransactionInspector(kafka, "test-inspector", TOPICS));
         assertThat(inspector.hanging()).hasSize(2);
+        assertDoctorPrintsTheCommandToAbort();
 
         started.add(new HangingTransactions(kafka, TOPICS));
 
@@ -199,6 +201,20 @@ class LostTransactionsIT {
         assertThat(openIn(admin, "__consumer_offsets", 0))
                 .as("of other applications")
                 .isEqualTo(2);
+    }
+
+    private void assertDoctorPrintsTheCommandToAbort() {
+        CommandResult doctor = CommandResult.of(
+                new String[] {"doctor", "-p", "1"}, "--set=kafka.bootstrap-servers=" + kafka.bootstrapServers());
+
+        assertThat(doctor.out().lines())
+                .filteredOn(line -> line.contains(" transactions "))
+                .singleElement()
+                .asString()
+                .startsWith("FAILED")
+                .contains("kafka-transactions.sh --bootstrap-server " + kafka.bootstrapServers()
+                        + " abort --topic hereabouts.events --partition 0 --start-offset 0")
+                .doesNotContain("--partition 1");
     }
 
     private Producer<byte[], byte[]> begin(String id, Started owner) {

@@ -3,7 +3,6 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.runtime.ops.Started;
 import java.nio.file.Path;
@@ -27,10 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Commits a transaction while one of its partitions has no leader (KAFKA-20734). A single broker is in that situation
- * only for moments during a restart, so the test keeps the partition on a second broker, and stops that broker. The
- * transaction coordinator has a process of its own, because other tests load Kafka into this JVM without the patch.
+ * only for moments during a restart, so the test keeps the partition on a second broker, and stops that broker.
+ * The test fails on Kafka 4.3.0 to 4.4.0, which complete the transaction without writing its marker to that partition.
  */
-class TransactionMarkerPatchIT {
+class TransactionMarkersIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String TRANSACTIONAL_ID = "hereabouts.writer";
@@ -38,7 +37,7 @@ class TransactionMarkerPatchIT {
     private static final String DELETED = "hereabouts.deleted";
 
     private final Started started = new Started();
-    private RestartableKafka coordinator;
+    private EmbeddedKafka coordinator;
     private Admin admin;
 
     @TempDir
@@ -65,35 +64,15 @@ class TransactionMarkerPatchIT {
                 .isEmpty();
     }
 
-    @Test
-    void shouldLetDoctorFindTheTransactionThatHangsWithoutThePatch() throws Exception {
-        startCoordinator("env", KafkaMain.WITHOUT_PATCH + "=true");
-        commitWithoutLeader();
-        beginTransaction("hereabouts.healthy")
-                .send(new ProducerRecord<>(OFFLINE.topic(), "x"))
-                .get();
-
-        CommandResult doctor = CommandResult.of(
-                new String[] {"doctor", "-p", "1"}, "--set=kafka.bootstrap-servers=" + coordinator.bootstrapServers());
-
-        assertThat(doctor.out().lines())
-                .filteredOn(line -> line.contains(" transactions "))
-                .singleElement()
-                .asString()
-                .startsWith("FAILED")
-                .endsWith("run: kafka-transactions.sh --bootstrap-server " + coordinator.bootstrapServers()
-                        + " abort --topic hereabouts.events --partition 0 --start-offset 0");
-    }
-
-    private void startCoordinator(String... commandPrefix) throws Exception {
-        coordinator = started.add(new RestartableKafka(directory.resolve("1"), 0, () -> List.of(commandPrefix)));
+    private void startCoordinator() throws Exception {
+        coordinator = started.add(EmbeddedKafka.launch(directory.resolve("1"), 0));
         admin = started.add(Admin.create(Map.of("bootstrap.servers", coordinator.bootstrapServers())));
     }
 
     /** Commits while the second broker is stopped, starts that broker again, and waits until the commit is complete. */
     private void commitWithoutLeader() throws Exception {
         // The transaction begins while there is only one broker, which therefore becomes its coordinator.
-        Producer<String, String> producer = beginTransaction(TRANSACTIONAL_ID);
+        Producer<String, String> producer = beginTransaction();
         EmbeddedKafka second = launchSecondBroker();
         try (second) {
             admin.createTopics(List.of(
@@ -111,9 +90,9 @@ class TransactionMarkerPatchIT {
         await().atMost(TIMEOUT).until(() -> transactionState() == TransactionState.COMPLETE_COMMIT);
     }
 
-    private Producer<String, String> beginTransaction(String transactionalId) {
+    private Producer<String, String> beginTransaction() {
         Producer<String, String> producer = started.add(new KafkaProducer<>(
-                Map.of("bootstrap.servers", coordinator.bootstrapServers(), "transactional.id", transactionalId),
+                Map.of("bootstrap.servers", coordinator.bootstrapServers(), "transactional.id", TRANSACTIONAL_ID),
                 new StringSerializer(),
                 new StringSerializer()));
         producer.initTransactions();
