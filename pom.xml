@@ -56,13 +56,9 @@
 
     <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
     <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
+    <skipTests>false</skipTests>
+    <skipUnitTests>${skipTests}</skipUnitTests>
     <skipITs>false</skipITs>
-    <!-- To save time, only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as
-         warnings. -->
-    <errorprone.checks>-XepDisableAllWarnings</errorprone.checks>
-    <errorprone.main>-Xplugin:ErrorProne ${errorprone.checks} -XepExcludedPaths:.*/target/generated-.*/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</errorprone.main>
-    <!-- This option only fills the place of the plugin, because javac refuses an empty argument. -->
-    <errorprone.tests>-proc:none</errorprone.tests>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
     <!-- In the profile "full", JaCoCo sets this property to the option that loads its agent. -->
@@ -70,23 +66,16 @@
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
+    <!-- "mvn verify" runs the unit tests, and the integration tests with this JUnit tag. These need only a JDK. -->
+    <it.tags>core</it.tags>
     <it.excluded.tags>chaos,docker,helm,perf,real-data,release,slow</it.excluded.tags>
-    <!-- The number of test JVMs per module. ./verify builds several modules at a time. A module overrides these
-         numbers if other modules wait for it, or if its tests mostly wait. -->
-    <test.forks>1</test.forks>
-    <it.forks>1</it.forks>
+    <!-- The number of test JVMs that run at a time. With more JVMs than cores, tests miss their timeouts. -->
+    <forkCount>2</forkCount>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
-    <!-- These options save CPU time in a short-lived JVM. Without the optimizing compiler, the default code cache is so
-         small that methods are evicted and compiled again. Only Linux has transparent huge pages, so unrecognized
-         options are ignored. MarkSweepDeadRatio=0 makes a full garbage collection free all unreachable objects, so that
-         tests can measure the heap. Netty finds leaks without taking a stack trace at each use of a buffer. A larger
-         symbol table speeds up class loading. -->
-    <test.jvm.tuning>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MetaspaceSize=256m
-      -XX:ReservedCodeCacheSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
-      -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288
-      -Dio.netty.leakDetection.targetRecords=0</test.jvm.tuning>
+    <!-- The first option keeps the usual size of the code cache, which the JVM cuts to a fifth at compiler level 1. The
+         other two make System.gc() free all unreachable objects, so that tests can measure the heap. -->
+    <test.jvm.tuning>-XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</test.jvm.tuning>
   </properties>
 
   <dependencyManagement>
@@ -313,14 +302,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
+            <skipTests>${skipUnitTests}</skipTests>
             <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
-              <include>**/*SimulationTest.java</include>
             </includes>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
+              <!-- Netty finds leaks without taking a stack trace at each use of a buffer. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
               <jazzer.hooks>${fuzzing}</jazzer.hooks>
               <jazzer.instrument>io.hereabouts.**,org.locationtech.jts.**,dev.cel.parser.*,dev.cel.checker.ExprChecker,dev.cel.runtime.standard.*,com.google.re2j.Parser,io.netty.handler.codec.**</jazzer.instrument>
             </systemPropertyVariables>
@@ -336,15 +326,17 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${it.forks}</forkCount>
             <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
             <runOrder>alphabetical</runOrder>
+            <groups>${it.tags}</groups>
             <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <hereabouts.data>${hereabouts.data}</hereabouts.data>
+              <!-- Netty finds leaks without taking a stack trace at each use of a buffer. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -407,18 +399,17 @@
 
   <profiles>
     <profile>
-      <!-- The quick build leaves these modules out, so that it needs neither Node.js nor the test libraries. -->
+      <!-- The quick build leaves this module out, so that it does not need the test libraries. -->
       <id>system-tests</id>
       <activation>
         <property><name>!quick</name></property>
       </activation>
       <modules>
-        <module>tests/javascript</module>
         <module>tests/system</module>
       </modules>
     </profile>
     <profile>
-      <!-- Runs the static analysis (javac's lint, Error Prone, NullAway, the enforcer), except with -Dquick. -->
+      <!-- Runs javac's lint and the enforcer, except with -Dquick. -->
       <id>checks</id>
       <activation>
         <property><name>!quick</name></property>
@@ -433,36 +424,8 @@
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
                 <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append"><arg>${errorprone.main}</arg></compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append"><arg>${errorprone.tests}</arg></compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -484,6 +447,42 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs Error Prone and NullAway on all code. This takes minutes, so only .ci/run and ./verify full do it. -->
+      <id>errorprone</id>
+      <activation>
+        <property><name>env.ERRORPRONE</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*
+                  -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
+                  -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
           </plugin>
         </plugins>
       </build>
@@ -523,13 +522,37 @@
       </build>
     </profile>
     <profile>
+      <!-- ./verify uses this profile. It runs the tests of CI that "mvn verify" leaves out. The profiles below override
+           this selection. -->
+      <id>extended</id>
+      <modules>
+        <module>tests/javascript</module>
+      </modules>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <it.tags>!core</it.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- A class can have tests in both tiers, whose reports must not overwrite each other. -->
+              <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- ./verify full uses this profile. It runs all tests that need no Docker or Helm, and measures coverage. -->
       <id>full</id>
       <properties>
+        <skipUnitTests>${skipTests}</skipUnitTests>
+        <it.tags/>
         <it.excluded.tags>docker,helm</it.excluded.tags>
-        <it.timeout.seconds>5400</it.timeout.seconds>
-        <errorprone.checks>-XepDisableWarningsInGeneratedCode</errorprone.checks>
-        <errorprone.tests>${errorprone.main}</errorprone.tests>
+        <it.timeout.seconds>7200</it.timeout.seconds>
         <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
           -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
       </properties>
@@ -656,6 +679,8 @@
         <property><name>it.test</name></property>
       </activation>
       <properties>
+        <skipUnitTests>${skipTests}</skipUnitTests>
+        <it.tags/>
         <it.excluded.tags/>
       </properties>
     </profile>
@@ -680,6 +705,8 @@
            takes several hours. -->
       <id>long</id>
       <properties>
+        <skipUnitTests>${skipTests}</skipUnitTests>
+        <it.tags/>
         <it.excluded.tags>docker,helm,release</it.excluded.tags>
         <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>
         <test.jvm.args>-Xmx2g -Dhereabouts.router.kills=200 -Dhereabouts.resolver.kills=200

@@ -1,4 +1,4 @@
-"""Prints the progress and the result of ./verify. Usage: mvn ... | report.py LOG
+"""Prints the progress and the result of a build. Usage: mvn ... | report.py LOG
 
 Copies Maven's output to LOG and shows progress. At the end it shows, from the XML reports, the slowest classes, the
 skipped tests, the failures and the totals. Exits with 1 unless Maven has succeeded and has logged no error.

@@ -11,11 +11,6 @@
   <name>Hereabouts: field-edge</name>
   <description>The field edge: a journal, an uplink and an overlay in place of Kafka</description>
 
-  <properties>
-    <!-- The rest of the build waits for this module. -->
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

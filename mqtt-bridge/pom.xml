@@ -11,13 +11,6 @@
   <name>Hereabouts: mqtt-bridge</name>
   <description>The edge: an MQTT 5 broker on Kafka</description>
 
-  <properties>
-    <!-- The rest of the build waits for this module. -->
-    <test.forks>2</test.forks>
-    <!-- The integration tests mostly wait for Kafka, so several of them can run at once. -->
-    <it.forks>3</it.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

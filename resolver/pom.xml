@@ -11,11 +11,6 @@
   <name>Hereabouts: resolver</name>
   <description>Resolves the neighborhoods that edges request, and writes them for the routers</description>
 
-  <properties>
-    <!-- The integration tests mostly wait for rebalances. -->
-    <it.forks>2</it.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

@@ -11,10 +11,6 @@
   <name>Hereabouts: schemas</name>
   <description>The records that cross a process boundary, their codecs, and the Kafka topics that hold them</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>

@@ -13,7 +13,7 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: debian:bookworm
       # The chaos tests create network namespaces and mount small file systems.

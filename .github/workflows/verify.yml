@@ -10,14 +10,31 @@ permissions:
   contents: read
 
 jobs:
+  # The README's command, as an ordinary user.
+  core:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 21, 25]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: mvn -B verify
+
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         java: [17, 25]
-    # As root on Debian, ./verify installs Maven and what the tests need.
+    # As root on Debian, ./verify installs what the tests need.
     container:
       image: debian:bookworm
       options: --init --shm-size=2g
@@ -29,7 +46,8 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-      - run: ./verify
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends maven python3 procps
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

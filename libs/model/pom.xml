@@ -12,10 +12,6 @@
   <name>Hereabouts: model</name>
   <description>Pure vocabulary and rules: topics, entities, neighborhood descriptor, filter index</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.locationtech.jts</groupId>

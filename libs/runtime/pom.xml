@@ -12,11 +12,6 @@
   <name>Hereabouts: runtime</name>
   <description>Shared by all processes: settings, Kafka clients and administration, health and metrics</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-    <it.forks>2</it.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.hivemq</groupId>

@@ -11,10 +11,7 @@
   <artifactId>hereabouts-javascript-tests</artifactId>
   <packaging>pom</packaging>
   <name>Hereabouts: javascript-tests</name>
-  <description>
-    Runs "npm test" in the directory console. This module depends on no other, so it runs at the start of the build,
-    while the Java modules still have to be compiled one after the other.
-  </description>
+  <description>Runs "npm test" in the directory console</description>
 
   <properties>
     <javascript.skip>${skipTests}</javascript.skip>

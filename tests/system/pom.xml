@@ -12,11 +12,6 @@
   <name>Hereabouts: system-tests</name>
   <description>End-to-end tests of the whole system</description>
 
-  <properties>
-    <!-- This module is built last, and its tests often wait, so it needs several forks to keep two cores busy. -->
-    <it.forks>4</it.forks>
-  </properties>
-
   <dependencies>
     <!-- JaCoCo's aggregate report covers only the modules that are named here in compile scope. -->
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cli</artifactId></dependency>
@@ -85,69 +80,22 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
         <executions>
           <execution>
-            <id>clients</id>
-            <phase>pre-integration-test</phase>
+            <!-- This module is built last, so "mvn verify" ends with this message. -->
+            <id>further-tests</id>
+            <phase>verify</phase>
             <goals>
-              <goal>copy-resources</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${skipITs}</skip>
-              <outputDirectory>${project.build.directory}/clients</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>src/test/clients</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Installs MQTT.js, which the end-to-end tests use as a client. -->
-            <id>mqtt-js</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipITs}</skip>
-              <executable>npm</executable>
-              <workingDirectory>${project.build.directory}/clients</workingDirectory>
-              <arguments>
-                <argument>ci</argument>
-                <argument>--no-audit</argument>
-                <argument>--no-fund</argument>
-                <argument>--silent</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Copies the jars of Kafka 3.9 to target/kafka-3, for RestrictedKafkaIT. -->
-            <id>kafka-3</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipITs}</skip>
-              <executable>${maven.home}/bin/mvn</executable>
-              <arguments>
-                <argument>--batch-mode</argument>
-                <argument>--quiet</argument>
-                <argument>--file=src/test/kafka-3/pom.xml</argument>
-                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-                <argument>-DoutputDirectory=${project.build.directory}/kafka-3</argument>
-                <argument>-Dmdep.stripVersion</argument>
-                <argument>-Dmdep.prependGroupId</argument>
-                <argument>dependency:copy-dependencies</argument>
-              </arguments>
+              <target>
+                <echo level="info">"mvn verify" covers the unit tests, the simulations, MQTT conformance and the three papers.</echo>
+                <echo level="info">./verify adds the other integration tests: crashes, failover, security, PostGIS, the console</echo>
+                <echo level="info">in a browser, and programs such as Mosquitto and HAProxy. It names what you must install.</echo>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -157,12 +105,88 @@
 
   <profiles>
     <profile>
+      <!-- Fetches the programs that only the tests of ./verify need. -->
+      <id>extended</id>
+      <properties>
+        <maven.antrun.skip>true</maven.antrun.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>clients</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipITs}</skip>
+                  <outputDirectory>${project.build.directory}/clients</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>src/test/clients</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Installs MQTT.js, which the end-to-end tests use as a client. -->
+                <id>mqtt-js</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipITs}</skip>
+                  <executable>npm</executable>
+                  <workingDirectory>${project.build.directory}/clients</workingDirectory>
+                  <arguments>
+                    <argument>ci</argument>
+                    <argument>--no-audit</argument>
+                    <argument>--no-fund</argument>
+                    <argument>--silent</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Copies the jars of Kafka 3.9 to target/kafka-3, for RestrictedKafkaIT. -->
+                <id>kafka-3</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipITs}</skip>
+                  <executable>${maven.home}/bin/mvn</executable>
+                  <arguments>
+                    <argument>--batch-mode</argument>
+                    <argument>--quiet</argument>
+                    <argument>--file=src/test/kafka-3/pom.xml</argument>
+                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                    <argument>-DoutputDirectory=${project.build.directory}/kafka-3</argument>
+                    <argument>-Dmdep.stripVersion</argument>
+                    <argument>-Dmdep.prependGroupId</argument>
+                    <argument>dependency:copy-dependencies</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
       <id>full</id>
-      <properties>
-        <!-- The tagged tests need more CPU time, and wait less. -->
-        <it.forks>3</it.forks>
-      </properties>
       <dependencies>
         <dependency>
           <!-- This module waits for perf, whose chaos tests and benchmarks need the machine to themselves. -->
@@ -212,7 +236,6 @@
       <id>long</id>
       <properties>
         <test.compiler.level>4</test.compiler.level>
-        <it.forks>3</it.forks>
       </properties>
       <dependencies>
         <dependency>

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps tests/README.md true. That page names a test of the default tier for each promise of the project. */
+/** Keeps tests/README.md true. That page names a test in CI for each promise of the project. */
 class PromisesTest {
 
     private static final Path ROOT = Path.of("../..");
@@ -55,7 +55,8 @@ class PromisesTest {
 
     /** Tests whether the class has no tag, and has the method without a tag. Without a method, nothing may have one. */
     private static boolean isUntagged(Path source, String method) throws IOException {
-        String code = Files.readString(source);
+        // CI runs a test with the tag core, like a test without a tag.
+        String code = Files.readString(source).replace("@Tag(\"core\")", "");
         if (method == null) {
             return !code.contains("@Tag(");
         }

@@ -69,7 +69,7 @@ final class RestrictedKafka implements AutoCloseable {
     private final ChildProcess broker;
 
     RestrictedKafka(Path directory) throws Exception {
-        assertThat(JARS).as("the jars of Kafka 3.9, which 'mvn verify' copies").isDirectory();
+        assertThat(JARS).as("the jars of Kafka 3.9, which ./verify copies").isDirectory();
         this.directory = Files.createDirectories(directory);
         this.toolCall = directory.resolve("tool-call");
         Path settings = Files.writeString(

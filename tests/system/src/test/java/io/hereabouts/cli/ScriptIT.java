@@ -79,24 +79,6 @@ class ScriptIT {
     }
 
     @Test
-    void shouldSayInOneLineWhatVerifyNeedsBesidesJavaAndMaven() throws Exception {
-        Files.copy(Path.of("../..", "verify"), home.resolve("verify"));
-        ShellCommand.run(
-                "ln -s $(type -P bash dirname readlink) bin && cd bin && ln -s bash java && ln -s bash mvn",
-                home,
-                Map.of());
-
-        try (ShellCommand run = new ShellCommand(
-                "bash verify", home, Map.of("PATH", home.resolve("bin").toString()))) {
-            assertThat(run.awaitExit()).isOne();
-            assertThat(run.output())
-                    .hasLineCount(1)
-                    .contains("apt-get install", " npm", " gdal-bin", " mosquitto-clients", " chromium-driver")
-                    .doesNotContain("maven", "jdk");
-        }
-    }
-
-    @Test
     void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
         Path jdk = home.resolve("jdk");
         Files.createDirectories(jdk.resolve("bin"));

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A block contains commands if its language is {@code sh}. Each command runs in its own shell and must
- *       succeed. {@code ./verify} is left out. Mark a block as {@code bash} if it must not run.
+ *       succeed. {@code mvn verify} is left out. Mark a block as {@code bash} if it must not run.
  *   <li>Servers, subscribers, and commands whose comment contains "terminal" or "Ctrl-C" keep running until the heading
  *       "Clean up" or the end of the page. The next command starts when they are ready. Every subscriber must receive
  *       a message.
@@ -194,7 +194,7 @@ final class Walkthrough implements AutoCloseable {
 
     private void type(String line) throws Exception {
         lastLine = line;
-        if (line.startsWith("./verify")) {
+        if (line.startsWith("mvn verify")) {
             System.out.println("left out: " + line);
         } else if (finds(DEMO, line)) {
             ShellCommand demo = start(line);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,8 +49,6 @@ public final class Browser implements AutoCloseable {
 
     public Browser(String... chromiumArguments) {
         ChromeOptions options = new ChromeOptions()
-                // The headless shell needs much less CPU time than the whole browser.
-                .setBinary(onPath("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"))
                 .addArguments(
                         "--headless",
                         // The browser exits when this pipe closes. The driver itself kills only Debian's start script.
@@ -60,12 +59,17 @@ public final class Browser implements AutoCloseable {
                         "--force-color-profile=srgb",
                         "--window-size=1440,1100")
                 .addArguments(chromiumArguments);
+        // The headless shell needs much less CPU time than the whole browser. Otherwise the driver chooses the browser,
+        // because the driver in Ubuntu's snap can start no browser but its own.
+        onPath("chromium-headless-shell", "chrome-headless-shell").ifPresent(options::setBinary);
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
-                        .usingDriverExecutable(onPath("chromedriver"))
+                        .usingDriverExecutable(onPath("chromedriver")
+                                .orElseThrow(
+                                        () -> new IllegalStateException("chromedriver is not on the PATH: install it")))
                         .build(),
                 options);
         driver.executeCdpCommand(
@@ -73,12 +77,11 @@ public final class Browser implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", "light"))));
     }
 
-    private static File onPath(String... names) {
+    private static Optional<File> onPath(String... names) {
         return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .flatMap(directory -> Stream.of(names).map(name -> new File(directory, name)))
                 .filter(File::canExecute)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(names[0] + " is not on the PATH: install it"));
+                .findFirst();
     }
 
     /** Loads the page afresh. */

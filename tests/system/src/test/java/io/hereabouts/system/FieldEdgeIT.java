@@ -504,6 +504,7 @@ class FieldEdgeIT {
     /** The group is the chain a - b - c, which splits between b and c. Only a has an uplink. */
     @ParameterizedTest
     @ValueSource(strings = {"replicate", "mft"})
+    @Tag("core")
     void shouldSplitAndMergeAGroupAndLetAClientRoamInIt(String protocol) throws Exception {
         String topic = "group/" + protocol;
         String setting = "overlay.protocol=" + protocol;

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * receive exactly the messages that the {@link Oracle} computes for it by brute force.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("core")
 class MatchingIT {
 
     private static final SeededCity CITY = Cluster.CITY;

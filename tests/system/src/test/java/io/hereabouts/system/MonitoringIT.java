@@ -129,7 +129,7 @@ class MonitoringIT {
     private Http startPrometheus(Path directory, int target) throws Exception {
         Path config = Files.writeString(
                 directory.resolve("prometheus.yml"),
-                CONFIG.formatted(AlertRulesTest.DIRECTORY.resolve("alerts.yml"), target));
+                CONFIG.formatted(AlertRulesIT.DIRECTORY.resolve("alerts.yml"), target));
         int port = Ports.free();
         Process process = new ProcessBuilder(
                         "prometheus",

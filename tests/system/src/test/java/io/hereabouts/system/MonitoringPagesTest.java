@@ -26,7 +26,7 @@ class MonitoringPagesTest {
     @Test
     void shouldListTheAlerts() throws IOException {
         JsonNode file = new YAMLMapper()
-                .readTree(AlertRulesTest.DIRECTORY.resolve("alerts.yml").toFile());
+                .readTree(AlertRulesIT.DIRECTORY.resolve("alerts.yml").toFile());
         Map<String, Set<String>> bySeverity = new TreeMap<>();
         for (JsonNode rule : file.findParents("alert")) {
             bySeverity

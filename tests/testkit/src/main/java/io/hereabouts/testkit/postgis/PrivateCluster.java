@@ -26,6 +26,9 @@ public final class PrivateCluster implements AutoCloseable {
     private static final int PORT_ATTEMPTS = 5;
     private static final String OWNER = "postgres";
 
+    /** Older versions of macOS lack the locale C.UTF-8. */
+    private static final String LOCALE = System.getProperty("os.name").startsWith("Mac") ? "en_US.UTF-8" : "C.UTF-8";
+
     /**
      * The size of PostgreSQL's buffer cache. It holds the largest table of a benchmark, which would otherwise measure
      * the disk. The memory is allocated only when it is used.
@@ -76,7 +79,8 @@ public final class PrivateCluster implements AutoCloseable {
                     "trust",
                     "-E",
                     "UTF8",
-                    "--locale=C.UTF-8",
+                    "--locale=" + LOCALE,
+                    "--lc-collate=C",
                     "-N");
             PrivateCluster cluster = new PrivateCluster(root, bin, directory, startServer(root, bin, directory));
             Runtime.getRuntime().addShutdownHook(cluster.atEnd);
@@ -214,6 +218,6 @@ public final class PrivateCluster implements AutoCloseable {
         for (Object word : command) {
             words.add(word.toString());
         }
-        return Command.run(words, Map.of("LC_ALL", "C.UTF-8"));
+        return Command.run(words, Map.of("LC_ALL", LOCALE));
     }
 }

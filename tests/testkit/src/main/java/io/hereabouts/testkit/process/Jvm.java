@@ -45,22 +45,14 @@ public final class Jvm {
 
     /**
      * Adds JVM options for a fast start and a small footprint, so that many JVMs can share a small machine. Do not use
-     * this for benchmarks, because it turns off the optimizing compiler. {@code test.jvm.tuning} in the root POM
-     * explains the options.
+     * this for benchmarks, because it turns off the optimizing compiler. The root POM explains the options.
      */
     public Jvm small(int heapMegabytes) {
         return options(List.of(
                 "-Xmx" + heapMegabytes + "m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-XX:MetaspaceSize=256m",
-                "-XX:ReservedCodeCacheSize=192m",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+UseTransparentHugePages",
-                "-XX:+UnlockExperimentalVMOptions",
-                "-XX:SymbolTableSize=524288"));
+                "-XX:ReservedCodeCacheSize=240m"));
     }
 
     public Jvm options(Collection<String> more) {

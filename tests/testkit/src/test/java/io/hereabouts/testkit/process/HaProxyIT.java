@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class HaProxyTest {
+class HaProxyIT {
 
     /**
      * An HTTP server that answers {@code /} with its own status code, which identifies the server, and closes the

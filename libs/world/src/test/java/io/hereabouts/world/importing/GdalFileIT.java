@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.locationtech.jts.geom.Coordinate;
 
 /** Tests reading files through GDAL. GDAL must be installed, and also writes the test files. */
-final class GdalFileTest {
+final class GdalFileIT {
 
     private static final String STOPS =
             """

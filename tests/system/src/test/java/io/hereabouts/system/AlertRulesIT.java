@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code promtool} on the files in deploy/docker/monitoring/prometheus. */
-class AlertRulesTest {
+class AlertRulesIT {
 
     static final Path DIRECTORY = Path.of("../../deploy/docker/monitoring/prometheus")
             .toAbsolutePath()
