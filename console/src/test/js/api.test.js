@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ApiError, get, getEntity, latest, liveLines, post, settled } from '#page/api.js';
+import { ApiError, get, getEntity, latest, liveLines, post, settled } from '#page/common/api.js';
 
 /** Lets `fetch` give this response, and returns the list of the URLs that it is asked for. */
 function answer(test, body, options) {

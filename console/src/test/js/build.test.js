@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
-import { CLIENT_NAMES, snippet } from '#page/clients.js';
-import { appendStage, firstOpenStage, removeStage, removeUnusableConditions, setEvents } from '#page/draft.js';
-import { formatJson, isPaste, nearest, parseSubscription, tokensOf } from '#page/jsontext.js';
+import { CLIENT_NAMES, snippet } from '#page/builder/clients.js';
+import { appendStage, firstOpenStage, removeStage, removeUnusableConditions, setEvents } from '#page/builder/draft.js';
+import { formatJson, isPaste, nearest, parseSubscription, tokensOf } from '#page/builder/jsontext.js';
 
 /** Returns a value as the page stores it, which is without undefined members. */
 const stored = (value) => JSON.parse(JSON.stringify(value));

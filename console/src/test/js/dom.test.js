@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { document } from './window.js';
-import { fill, h, pairs, patch } from '#page/dom.js';
-import { eventBadge, eventRow } from '#page/events.js';
-import { parseForeign } from '#page/values.js';
+import { fill, h, pairs, patch } from '#page/common/dom.js';
+import { eventBadge, eventRow } from '#page/common/events.js';
+import { parseForeign } from '#page/common/values.js';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 

@@ -4,17 +4,17 @@ import { describe, it } from 'node:test';
 
 // The page creates its date formats while it loads, so the time zone is set first.
 process.env.TZ = 'Europe/Berlin';
-const { session } = await import('#page/api.js');
-const { h } = await import('#page/dom.js');
-const { eventRow } = await import('#page/events.js');
-const { fetchTrack, indexAt, linesOf } = await import('#page/fixes.js');
-const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/range.js');
-const { filterFor, recordingNotices, withStoredRules } = await import('#page/recording.js');
-const { book } = await import('#page/rulebook.js');
-const { columnsOf, measuresOf, narrowed, totalOf } = await import('#page/series.js');
-const { state } = await import('#page/state.js');
-const { duration, shortClock, tickLabel } = await import('#page/time.js');
-const { loadVisits } = await import('#page/visits.js');
+const { session } = await import('#page/common/api.js');
+const { h } = await import('#page/common/dom.js');
+const { eventRow } = await import('#page/common/events.js');
+const { fetchTrack, indexAt, linesOf } = await import('#page/history/fixes.js');
+const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/history/range.js');
+const { filterFor, recordingNotices, withStoredRules } = await import('#page/history/recording.js');
+const { book } = await import('#page/rules/rulebook.js');
+const { columnsOf, measuresOf, narrowed, totalOf } = await import('#page/history/series.js');
+const { state } = await import('#page/common/state.js');
+const { duration, shortClock, tickLabel } = await import('#page/common/time.js');
+const { loadVisits } = await import('#page/history/visits.js');
 
 const iso = (clock) => `2017-03-21T${clock}+01:00`;
 const at = (clock) => Date.parse(iso(clock));

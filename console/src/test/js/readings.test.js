@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { rate, sum } from '#page/counters.js';
-import { eventsOf, exitedIn } from '#page/events.js';
-import { bboxParameter, idsOutsideWorld, payloadSummary, warningOf } from '#page/overview.js';
-import { fieldsOf, numberOf, readingsOf, record } from '#page/readings.js';
+import { rate, sum } from '#page/operations/counters.js';
+import { eventsOf, exitedIn } from '#page/common/events.js';
+import { bboxParameter, idsOutsideWorld, payloadSummary, warningOf } from '#page/common/overview.js';
+import { fieldsOf, numberOf, readingsOf, record } from '#page/common/readings.js';
 
 const at = (minute) => new Date(minute * 60_000).toISOString();
 const json = (payload, minute = 0, topic = 'fleet') => ({ topic, time: at(minute), encoding: 'json', payload });

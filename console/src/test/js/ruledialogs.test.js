@@ -2,9 +2,9 @@ import { document } from './window.js';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { editRule } from '#page/ruledialog.js';
-import { FORMS } from '#page/ruleforms.js';
-import { editText } from '#page/ruletext.js';
+import { editRule } from '#page/rules/ruledialog.js';
+import { FORMS } from '#page/rules/ruleforms.js';
+import { editText } from '#page/rules/ruletext.js';
 
 /** Lets `fetch` act as a console with one rule. Its answers to changes wait for `delay`. */
 function serve(test) {

@@ -1,11 +1,11 @@
 import './window.js';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { PRESETS } from '#page/bodies.js';
-import { book, Conflict, loadRules, saveRules } from '#page/rulebook.js';
-import { formOf, FORMS, hiddenKeys, keysFrom, locate, missingField, SENDING, valuesIn } from '#page/ruleforms.js';
-import { concerns, freeName, idOf, orphansOf, rulesAbout, rulesOf, stageOf, webhooksOf } from '#page/ruleset.js';
-import { sentence } from '#page/sentences.js';
+import { PRESETS } from '#page/rules/bodies.js';
+import { book, Conflict, loadRules, saveRules } from '#page/rules/rulebook.js';
+import { formOf, FORMS, hiddenKeys, keysFrom, locate, missingField, SENDING, valuesIn } from '#page/rules/ruleforms.js';
+import { concerns, freeName, idOf, orphansOf, rulesAbout, rulesOf, stageOf, webhooksOf } from '#page/rules/ruleset.js';
+import { sentence } from '#page/rules/sentences.js';
 
 const names = (rules) => rules.map(({ name }) => name);
 const sites = (...stages) => ({ geofences: { stages } });

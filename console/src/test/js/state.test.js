@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { history, location, navigate } from './window.js';
-import { replace, state, subscription, update, userProperties, watch } from '#page/state.js';
-import { isPlainObject } from '#page/values.js';
+import { replace, state, subscription, update, userProperties, watch } from '#page/common/state.js';
+import { isPlainObject } from '#page/common/values.js';
 
 const loaded = { ...state };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { age, clock, now, synchronize } from '#page/time.js';
+import { age, clock, now, synchronize } from '#page/common/time.js';
 
 const NOON = new Date(2026, 4, 4, 12).getTime();
 

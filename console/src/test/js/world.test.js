@@ -1,11 +1,19 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import './window.js';
-import { attributesOf, splitProperties, suggestedId } from '#page/attributes.js';
-import { categories, childrenOf, hidden, setCategories, show, showOnly, suggestCategories } from '#page/categories.js';
-import { choices, likeliestFirst } from '#page/choices.js';
-import { kindOf } from '#page/kinds.js';
-import { replace } from '#page/state.js';
+import { attributesOf, splitProperties, suggestedId } from '#page/world/attributes.js';
+import {
+    categories,
+    childrenOf,
+    hidden,
+    setCategories,
+    show,
+    showOnly,
+    suggestCategories,
+} from '#page/map/categories.js';
+import { choices, likeliestFirst } from '#page/map/choices.js';
+import { kindOf } from '#page/map/kinds.js';
+import { replace } from '#page/common/state.js';
 
 const COUNTS = { 'road/major': 2, 'road/minor': 5, railroad: 90, 'site/depot': 3, 'site/straßenbahn': 1 };
 setCategories(Object.entries(COUNTS).map(([name, count]) => ({ name, count })));

@@ -85,8 +85,8 @@ class ConsoleTest {
     void shouldServeEachPageAndAnchorThatTheConsoleLinksTo() throws Exception {
         Pattern link = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
         Set<String> links = new TreeSet<>();
-        try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/hereabouts/console/page"))) {
-            for (Path file : files.toList()) {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/resources/io/hereabouts/console/page"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 link.matcher(Files.readString(file)).results().forEach(match -> links.add(match.group()));
             }
         }

@@ -1,9 +1,9 @@
 // The entry point of the page. It shows the login form if necessary, and then loads the views.
 
-import { get, post, request, session } from './api.js';
-import { $, findAll, valuesOf } from './dom.js';
-import { replace, state, update, watch } from './state.js';
-import { messageOf, required } from './values.js';
+import { get, post, request, session } from './common/api.js';
+import { $, findAll, valuesOf } from './common/dom.js';
+import { replace, state, update, watch } from './common/state.js';
+import { messageOf, required } from './common/values.js';
 
 function login() {
     findAll(document, 'nav, main').forEach((part) => (part.hidden = true));
@@ -37,9 +37,15 @@ async function start() {
         onclick: () =>
             !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),
     });
-    await Promise.all(
-        ['now', 'world', 'import', 'builder', 'live', 'rules', 'operations'].map((view) => import(`./${view}.js`)),
-    );
+    await Promise.all([
+        import('./now/now.js'),
+        import('./world/world.js'),
+        import('./world/import.js'),
+        import('./builder/builder.js'),
+        import('./live/live.js'),
+        import('./rules/rules.js'),
+        import('./operations/operations.js'),
+    ]);
     nav.hidden = false;
 }
 

@@ -1,0 +1,177 @@
+// The parts of an entity's card that update periodically: when it last published, its readings, the entities inside
+// it, and its recent events.
+
+import { get, session, settled } from '../common/api.js';
+import { h, patch } from '../common/dom.js';
+import { eventRow } from '../common/events.js';
+import { readingsOf, record, removeReadings } from '../common/readings.js';
+import { state } from '../common/state.js';
+import { things, thingsInView } from '../map/things.js';
+import { age, clock, moment } from '../common/time.js';
+import { messageOf, number } from '../common/values.js';
+
+/** @import { Entity, StateFeature, TrackerEvent } from '#api' */
+/** @import { Child } from '#elements' */
+/** @import { Reading } from '../common/readings.js' */
+
+const MAX_INSIDE = 50;
+const MAX_EVENTS = 5;
+
+/**
+ * Fetches the latest state of an entity, or returns null if there is none. It uses a prefix search, because a request
+ * by id could return 404, which browsers log as an error.
+ *
+ * @param {string} id
+ */
+export async function stateOf(id) {
+    if (!session.permissions.readState) return null;
+    const [first] = (await get('state', { prefix: id, limit: 1 })).features;
+    if (first?.id !== id) {
+        // The card of a forgotten entity must not show its old values.
+        if (!things.live.has(id) && !state.live) removeReadings(id);
+        return null;
+    }
+    record(id, first.properties.payloads ?? [], first.properties.lastHeard);
+    return first;
+}
+
+/**
+ * Fetches the entities inside a site: those that the tracker has seen enter, and those whose position is in the site's
+ * area. Both queries are needed, because the tracker only follows sites in a geofence collection, and only vehicles
+ * that have published since the site was created.
+ *
+ * @param {Entity} site
+ */
+async function occupantsOf({ id, geometry }) {
+    const queries = [{ inside: id }, ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})` }] : [])];
+    const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE })));
+    const byId = new Map(answers.flatMap(({ features }) => features).map((feature) => [feature.id, feature]));
+    return { features: [...byId.values()], next: answers.some(({ next }) => next) };
+}
+
+/**
+ * @param {StateFeature | null} latest
+ * @param {TrackerEvent[]} events
+ * @param {(id: string) => unknown} open
+ */
+function status(latest, events, open) {
+    if (!latest) return [];
+    /** @param {string} id */
+    const nameOf = (id) => events.find(({ geofence }) => geofence === id)?.geofenceName ?? id;
+    const { lastHeard, fixTime, accuracy, silent, alarms, geofences } = latest.properties;
+    /**
+     * @param {string} name
+     * @param {...Child} value
+     */
+    const line = (name, ...value) => [h('dt', name), h('dd', value)];
+    const duration = lastHeard ? ` for ${age(lastHeard)}` : '';
+    return [
+        silent.length > 0 && h('p.error', `Silent${duration}, by the rule ${silent.join(', ')}.`),
+        alarms
+            ?.slice(0, MAX_INSIDE)
+            .map(({ rule, geofence, since }) =>
+                h(
+                    'p.error',
+                    'The alarm ',
+                    h('b', rule),
+                    ' is raised',
+                    geofence && ` in ${nameOf(geofence)}`,
+                    ` since ${moment(since)}.`,
+                ),
+            ),
+        h(
+            'dl.pairs',
+            line('Last heard', lastHeard ? moment(lastHeard) : 'never'),
+            fixTime && line('Last fix', moment(fixTime), accuracy != null && `, ±${number(accuracy)} m`),
+            geofences
+                ?.slice(0, MAX_INSIDE)
+                .map(({ geofence, since }) =>
+                    line(
+                        'Inside',
+                        h('button.link', { onclick: () => open(geofence) }, nameOf(geofence)),
+                        ` since ${clock(since)}`,
+                    ),
+                ),
+        ),
+    ];
+}
+
+/**
+ * @param {Entity | null} site
+ * @param {{features: StateFeature[], next: boolean} | null} answer
+ * @param {(id: string) => unknown} open
+ */
+function occupants(site, answer, open) {
+    if (!site || !answer) return null;
+    const inside = answer.features.filter(({ id }) => id !== site.id);
+    if (!inside.length)
+        return site.geometry?.type.endsWith('Polygon') && h('p.hint', 'No vehicle or sensor is inside.');
+    /** @param {StateFeature} occupant */
+    const row = ({ id, properties }) => {
+        const since = properties.geofences?.find(({ geofence }) => geofence === site.id)?.since;
+        return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
+    };
+    return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list.rows', inside.map(row))];
+}
+
+/** @param {[string, Reading]} reading */
+const readingSection = ([topic, { time, fields }]) =>
+    h(
+        'section.reading',
+        h('div', h('h3', topic), h('time.hint', moment(time))),
+        h(
+            'dl.pairs',
+            fields.map(([field, value]) => [h('dt', field), h('dd', `${value}`)]),
+        ),
+    );
+
+/**
+ * Creates the updating parts of an entity's card. `refresh` queries the server, updates `element`, and returns the
+ * entity's latest state, if any. `refreshEvents` updates `eventList`. They are separate, because the events come from
+ * the history database, whose failure must not delay the latest state.
+ *
+ * @param {string} id
+ * @param {Entity | null} site the entity's Feature in the world model, or null
+ * @param {(id: string) => unknown} open a function that opens the card of another entity id
+ */
+export function activity(id, site, open) {
+    const [top, topics, bottom] = [h('div.stack'), h('div.stack'), h('div.stack')];
+    const eventList = h('div.stack.activity');
+    /** @type {TrackerEvent[]} */
+    let events = [];
+
+    async function refresh() {
+        try {
+            const [latest, inside] = await Promise.all([
+                stateOf(id),
+                session.permissions.readState && site ? occupantsOf(site) : null,
+            ]);
+            const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
+            patch(top, isUnknown ? h('p.hint', 'This entity has no latest state.') : status(latest, events, open));
+            patch(bottom, occupants(site, inside, open));
+            return latest;
+        } catch (error) {
+            patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));
+            return null;
+        } finally {
+            patch(topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
+        }
+    }
+
+    async function refreshEvents() {
+        if (!session.permissions.readHistory) return;
+        const { value, error } = await settled(get('events', { entity: id, limit: MAX_EVENTS }));
+        events = value?.events ?? events;
+        /** @param {TrackerEvent} event */
+        const row = (event) => eventRow(event, () => open(event.entity === id ? (event.geofence ?? id) : event.entity));
+        patch(
+            eventList,
+            events.length > 0 && [
+                h('h3', 'Recent events', error && ' (not up to date)'),
+                h('div.list', events.map(row)),
+            ],
+        );
+    }
+
+    return { element: h('div.stack.activity', top, topics, bottom), eventList, refresh, refreshEvents };
+}

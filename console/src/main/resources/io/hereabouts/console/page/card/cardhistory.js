@@ -1,0 +1,147 @@
+// The history on a card: the track and the visits of a vehicle, the chart of a vehicle or a sensor, and who was at a
+// site.
+
+import { get, session } from '../common/api.js';
+import { fieldChart } from '../history/chart.js';
+import { fill, h, help, patch } from '../common/dom.js';
+import { historySection } from '../history/history.js';
+import { formatRange } from '../history/range.js';
+import { measuresOf } from '../history/series.js';
+import { pastShown, rulesSaved } from '../common/signals.js';
+import { replace, watch } from '../common/state.js';
+import { things } from '../map/things.js';
+import { now } from '../common/time.js';
+import { trackSlider } from '../history/track.js';
+import { required } from '../common/values.js';
+import { loadPresence, loadVisits } from '../history/visits.js';
+
+/** @import { Entity, StateFeature } from '#api' */
+/** @import { Range } from '../history/range.js' */
+
+/**
+ * @typedef {object} Subject
+ * @property {string} id
+ * @property {Entity | null} entity the entity in the world model
+ * @property {() => StateFeature | null} latest returns the entity's latest state
+ * @property {(id: string) => unknown} open opens the card of another entity
+ */
+
+/** @type {Subject | null} */
+let subject = null;
+
+/** Whether the map moves to the track once that is loaded. */
+let mayReveal = false;
+
+const visits = h('div.stack.visits');
+const chart = fieldChart(
+    () => section.reload(),
+    (time) => track.seek(time),
+);
+const track = trackSlider((time) => {
+    chart.mark(time);
+    section.setMoment(time);
+    if (time != null) pastShown.emit();
+});
+const section = historySection(h('h3', 'History', help('docs/guides/history.md')), {
+    elements: [track.element, chart.element, visits],
+    newest,
+    load,
+    clear,
+    rewind: () => track.seek(null),
+});
+
+function clear(isNewEntity = false) {
+    track.clear();
+    chart.clear(isNewEntity);
+    fill(visits);
+}
+
+/**
+ * Returns the time of the entity's last message or event. For a site that has neither, the vehicles on the map decide.
+ *
+ * @param {AbortSignal} signal
+ */
+async function newest(signal) {
+    const { id, latest } = required(subject);
+    const time =
+        latest()?.properties.eventTime ?? (await get('events', { entity: id, limit: 1 }, signal)).events.at(0)?.time;
+    if (time) return Date.parse(time);
+    return Math.max(0, ...[...things.now.values()].map((thing) => (thing.isVehicle && thing.time) || 0)) || now();
+}
+
+/**
+ * Returns a function that opens the card of another entity for the same time range.
+ *
+ * @param {Range} range
+ */
+const opener = (range) => (/** @type {string} */ id) => {
+    subject?.open(id);
+    replace({ range: formatRange(range) });
+};
+
+/**
+ * @param {Entity} site
+ * @param {Range} range
+ * @param {AbortSignal} signal
+ */
+async function loadSite(site, range, signal) {
+    const visited = await loadVisits('geofence', site.id, range, { open: opener(range) }, signal);
+    const present = visited.visits.length ? null : await loadPresence(site, range, opener(range), signal);
+    signal.throwIfAborted();
+    patch(visits, present?.content || visited.content);
+    return present && { recording: present.recording, hasData: present.entities.length > 0, topics: [] };
+}
+
+/**
+ * @param {Range} range
+ * @param {AbortSignal} signal
+ */
+async function load(range, signal) {
+    const { id, entity, latest } = required(subject);
+    const known = latest()?.properties;
+    if (entity?.geometry && !known) {
+        // Without the latest state, a sensor looks like a site, and the user has to type the name of its field.
+        if (!session.permissions.readState) await chart.load({ entity: id }, new Map(), range, signal);
+        return loadSite(entity, range, signal);
+    }
+    const { fixes, recording } = await track.load(id, range, signal);
+    const isFixed = entity?.geometry && new Set(fixes.map(({ position }) => `${position}`)).size === 1;
+    if (isFixed) track.clear();
+    if (mayReveal) track.reveal();
+    mayReveal &&= !fixes.length;
+
+    const payloads = [...(known?.payloads ?? []), ...fixes.slice(-1).map(({ message }) => message)];
+    const measures = measuresOf(payloads, true);
+    const charted = measures.size ? await chart.load({ entity: id }, measures, range, signal) : null;
+    if (!measures.size) chart.clear(true);
+
+    const isVehicle = !isFixed && (fixes.length > 0 || known?.fixTime !== null);
+    const actions = { open: opener(range), seek: track.element.hidden ? undefined : track.seek };
+    const visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
+    signal.throwIfAborted();
+    patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);
+
+    const hasData = fixes.length > 0 || Boolean(charted?.series.length);
+    return { recording: charted?.recording ?? recording, hasData, topics: payloads.map(({ topic }) => topic) };
+}
+
+/**
+ * Begins to show the history of an entity, and returns the element for its card. With null, it removes the history.
+ *
+ * @param {Subject | null} next
+ * @param {boolean} [zoom] whether the map moves to the track
+ */
+export function showHistory(next, zoom = false) {
+    subject = next;
+    mayReveal = zoom;
+    section.stop();
+    clear(true);
+    if (next) section.start();
+    return section.element;
+}
+
+/** Shows the vehicle at its latest position again, after the slider has moved it. */
+export const showPresent = () => track.seek(null);
+
+watch(['range'], () => (mayReveal = true));
+rulesSaved.listen(() => (mayReveal = track.element.hidden));

@@ -1,0 +1,287 @@
+// The card: a panel on the map with the details of the chosen entity or position. The entity id is part of the URL, so
+// the browser's Back button closes the card.
+
+import { activity, stateOf } from './activity.js';
+import { alertsOf } from './alerts.js';
+import { getEntity, latest, poll, session, statusOf } from '../common/api.js';
+import { showHistory, showPresent } from './cardhistory.js';
+import { choices } from '../map/choices.js';
+import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
+import { editButton } from '../world/drawing.js';
+import { forgetButton } from './forget.js';
+import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
+import { movePublisher, publisher } from './publisher.js';
+import { editStarted, mapClicked, pastShown, worldChanged } from '../common/signals.js';
+import { state, update, watch } from '../common/state.js';
+import { MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
+import { required } from '../common/values.js';
+
+/** @import { Entity, GeoJson, NearbyEntity, StateFeature } from '#api' */
+/** @import { Child } from '#elements' */
+/** @import { Geometry } from 'ol/geom.js' */
+/** @import { Pixel } from 'ol/pixel.js' */
+/** @import { Thing } from '../map/things.js' */
+
+/**
+ * What a card is to show.
+ *
+ * @typedef {object} Chosen
+ * @property {string} [id] the entity; without it, the card is about the position
+ * @property {number[]} [at] the clicked position as `[lon, lat]`
+ * @property {NearbyEntity[]} [entities] all entities at that position
+ * @property {boolean} [zoom] whether the map moves there
+ */
+
+const highlight = overlay(2);
+
+/**
+ * The open entity card, or null if no entity card is open.
+ *
+ * @type {{id: string, entity: Entity | null, known: StateFeature | null, follow: HTMLButtonElement}
+ *     & ReturnType<typeof activity> | null}
+ */
+let card = null;
+
+/**
+ * The element that had the focus before the card opened, such as a row of the list.
+ *
+ * @type {HTMLElement | null}
+ */
+let opener = null;
+
+/**
+ * @param {string} title
+ * @param {...Child} content
+ */
+function open(title, ...content) {
+    if (!$('inspector').contains(document.activeElement)) opener = focused();
+    fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
+    $('inspector').focus({ preventScroll: true });
+    // On a phone, the card is directly below the map, so scrolling to the top brings it into view.
+    $('workspace').scrollTop = 0;
+}
+
+function clear() {
+    // The focus returns to the element that opened the card, or to the map if that element is now removed or hidden.
+    for (const next of [opener, $('map')])
+        if ($('inspector').contains(document.activeElement)) next?.focus({ preventScroll: true });
+    card = null;
+    show(null);
+    showHistory(null);
+    fill($('inspector'));
+    highlight([]);
+}
+
+function close() {
+    clear();
+    // The chart of the Build view uses the time range too.
+    update({ entity: '', range: state.view === 'build' ? state.range : '' });
+}
+
+/**
+ * Fetches an entity's Feature from the world model, or returns null if it is not there. No request is needed if the
+ * entity's latest state (`known`) has no categories, because every entity in the world model has a category.
+ *
+ * @param {string | undefined} id
+ * @param {StateFeature | null} [known]
+ * @param {AbortSignal} [signal]
+ */
+async function entityOf(id, known, signal) {
+    if (!id || !session.permissions.readWorld || known?.properties.categories?.length === 0) return null;
+    return getEntity(id, signal).catch((error) => {
+        if (statusOf(error) === 404) return null;
+        throw error;
+    });
+}
+
+/**
+ * Returns the map coordinates of an entity's last fix, from the Live view's marker or else from its latest state
+ * (`known`). Returns null if the entity has no fix.
+ *
+ * @param {string | undefined} id
+ * @param {StateFeature | null} known
+ */
+function fixOf(id, known) {
+    const thing = id ? thingsInView().get(id) : null;
+    if (state.view === 'live' && thing?.isVehicle) return thing.to;
+    return known?.properties.fixTime && known.geometry?.type === 'Point'
+        ? ol.proj.fromLonLat(known.geometry.coordinates)
+        : null;
+}
+
+/** @param {Geometry | null | undefined} geometry */
+function mark(geometry) {
+    highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true, hollow: true })] : []);
+}
+
+/**
+ * Moves the map to a geometry. For a point, the zoom level is kept if the map is already zoomed in far enough.
+ *
+ * @param {Geometry} geometry
+ */
+function reveal(geometry) {
+    if (geometry instanceof ol.geom.Point && mapZoom() >= 15) map.getView().setCenter(geometry.getCoordinates());
+    else fit(geometry.getExtent());
+}
+
+function followButton() {
+    const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
+    button.onclick = () => {
+        button.ariaPressed = String(button.ariaPressed !== 'true');
+        showPresent();
+        refresh();
+    };
+    return button;
+}
+
+/**
+ * @param {AbortSignal} signal
+ * @param {Chosen} chosen
+ */
+async function render(signal, { id, at, zoom, entities = [] }) {
+    // If the latest state is unavailable, the card still shows the world model's data, and reports the failure later.
+    const known = id ? await stateOf(id).catch(() => null) : null;
+    const entity = await entityOf(id, known, signal);
+    if (signal.aborted) return;
+    const fix = fixOf(id, known);
+    /** @type {GeoJson | undefined} */
+    const shape = entity?.geometry ?? known?.geometry ?? (at && { type: 'Point', coordinates: at });
+    const geometry = fix ? new ol.geom.Point(fix) : shape && geoJson.readGeometry(shape);
+    mark(fix ? null : geometry);
+    if (zoom && geometry) reveal(geometry);
+    /** @param {string} other */
+    const openOther = (other) => inspect({ id: other, zoom: true });
+    card = id ? { id, entity, known, follow: followButton(), ...activity(id, entity, openOther) } : null;
+    const name = entity?.name;
+    const alerts = alertsOf(entity);
+    const description = [alerts?.list, pairs(Object.entries(entity?.properties ?? {}))];
+    const past = [
+        showHistory(id ? { id, entity, latest: () => card?.known ?? null, open: openOther } : null, zoom),
+        card?.eventList,
+    ];
+    const others = [
+        ...entities.filter((each) => each.id !== id),
+        ...(id && at ? [{ id: undefined, name: 'This place', category: at.join(', ') }] : []),
+    ];
+    open(
+        name ?? id ?? required(at).join(', '),
+        name && h('p.hint.code', id),
+        h(
+            'div.chips',
+            entity?.categories.map((category) => h('span.chip', category)),
+        ),
+        h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.button),
+        card?.element,
+        known ? [past, description] : [description, past],
+        publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
+        id && (known || !entity?.geometry) && forgetButton(id, close),
+        others.length > 0 &&
+            h(
+                'div',
+                h('p.hint', 'Also here'),
+                choices(others, (other) => inspect({ id: other, at, entities })),
+            ),
+    );
+    refresh();
+    refreshEvents();
+}
+
+/** The entity id of the most recent call to `show`, or an empty string. */
+let requested = '';
+
+/** Runs an asynchronous task that opens a card. It aborts the previous task, so that the user's last choice wins. */
+const load = latest(
+    0,
+    /** @param {(signal: AbortSignal) => unknown} task */
+    async (signal, task) => task(signal),
+    (error) => open('Cannot show it', h('p.error', error.message)),
+);
+
+/**
+ * Loads and opens the card for `chosen`. With null, it only aborts a card that is still loading.
+ *
+ * @param {Chosen | null} chosen
+ */
+function show(chosen) {
+    requested = chosen?.id ?? '';
+    load((signal) => chosen && render(signal, chosen));
+}
+
+/**
+ * Opens a card, and records its entity in the URL.
+ *
+ * @param {Chosen} chosen
+ */
+export function inspect(chosen) {
+    show(chosen);
+    update({ entity: requested });
+}
+
+/**
+ * Returns a row for a list of search results. A click opens the entity's card and moves the map to the entity.
+ *
+ * @param {string} id
+ * @param {string | null} name
+ * @param {string} hint
+ */
+export const searchResult = (id, name, hint) =>
+    h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
+
+const refresh = poll(MOVE_MILLIS, async () => {
+    const refreshed = card;
+    if (!refreshed?.element.isConnected) return;
+    const known = await refreshed.refresh();
+    refreshed.known = known ?? refreshed.known;
+    const fix = fixOf(refreshed.id, known);
+    if (card !== refreshed || !fix) return;
+    card.follow.hidden = false;
+    movePublisher($('inspector'), lonLat(fix));
+    mark(thingsInView().has(card.id) ? null : new ol.geom.Point(fix));
+    if (card.follow.ariaPressed === 'true')
+        map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
+});
+
+const refreshEvents = poll(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
+
+function stopFollowing() {
+    if (card) card.follow.ariaPressed = 'false';
+}
+
+map.on('pointerdrag', stopFollowing);
+pastShown.listen(stopFollowing);
+
+/**
+ * @param {AbortSignal} signal
+ * @param {Pixel} pixel
+ * @param {number[]} at
+ * @param {Thing | undefined} thing
+ */
+async function inspectAt(signal, pixel, at, thing) {
+    // A failure is ignored, so that vehicles and positions can be inspected while the world model is unavailable.
+    const entities = await entitiesAt(pixel, signal).catch(() => []);
+    if (!signal.aborted) inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
+}
+
+// An import or another user may have changed or deleted the entity of the open card.
+worldChanged.listen(async () => {
+    const checked = card;
+    if (!checked?.entity) return;
+    const entity = await entityOf(checked.id).catch(() => checked.entity);
+    const isOpen = card === checked && requested === card.id && card.element.isConnected;
+    if (isOpen && JSON.stringify(entity) !== JSON.stringify(checked.entity)) show({ id: checked.id });
+});
+
+mapClicked.listen(({ pixel, at }) => {
+    const thing = thingAt(pixel);
+    const isGroup = thing && thing.count > 1 && mapZoom() < 18;
+    if (isGroup) map.getView().animate({ center: thing.to, zoom: mapZoom() + 2, duration: 300 });
+    else load((signal) => inspectAt(signal, pixel, at, thing));
+});
+editStarted.listen(close);
+addEventListener('keydown', ({ key }) => key === 'Escape' && close());
+watch(['view'], () => state.entity || clear());
+watch(['entity'], () => {
+    if (state.entity === requested) return;
+    if (state.entity) show({ id: state.entity, zoom: !state.map });
+    else clear();
+});

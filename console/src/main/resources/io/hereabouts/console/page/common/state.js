@@ -1,0 +1,122 @@
+// The page's state, such as the view, the map position and the subscription. It is stored in the URL's fragment, so a
+// link restores it, and browsers do not send it to the server.
+
+import { parseForeign } from './values.js';
+
+/** @import { Draft } from '../builder/draft.js' */
+
+/** @typedef {typeof DEFAULTS} State */
+
+const DEFAULTS = {
+    view: 'now',
+    entity: '',
+    range: '',
+    map: '',
+    hide: '',
+    json: '{}',
+    location: '',
+    topic: '#',
+    qos: '1',
+    field: '',
+    labels: '1',
+    live: '',
+};
+
+/**
+ * Changing one of these keys adds an entry to the browser's history, so that Back undoes the change.
+ *
+ * @type {(keyof State)[]}
+ */
+const STEPS = ['view', 'entity'];
+
+/**
+ * The keys that describe the subscription.
+ *
+ * @type {(keyof State)[]}
+ */
+const SUBSCRIPTION = ['topic', 'qos', 'json', 'location'];
+
+/** @type {{keys: (keyof State)[], listener: () => unknown}[]} */
+const listeners = [];
+/** @type {number | undefined} */
+let saving;
+
+// Reads the state from the URL, except for `live`, which starts a subscription with the user's credentials. A link may
+// come from anybody, so only a click may set it.
+const read = () => ({ ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(location.hash.slice(1))), live: '' });
+
+/** The current state of the page. All values are strings; change them only with `update` or `replace`. */
+export const state = read();
+
+/** @param {Partial<State>} values */
+const keysOf = (values) => /** @type {(keyof State)[]} */ (Object.keys(values));
+
+/** @param {Partial<State>} changes */
+export function update(changes) {
+    const isStep = STEPS.some((key) => key in changes && changes[key] !== state[key]);
+    if (isStep) {
+        save();
+        history.pushState(null, '');
+    }
+    replace(changes);
+}
+
+/**
+ * Changes the state and notifies the listeners. Unlike `update`, it never adds an entry to the browser's history.
+ *
+ * @param {Partial<State>} changes
+ */
+export function replace(changes) {
+    const changed = keysOf(changes).filter((key) => state[key] !== changes[key]);
+    Object.assign(state, changes);
+    // Other changes are written to the URL after a delay, because browsers limit how often the history may change.
+    if (changed.some((key) => STEPS.includes(key))) save();
+    else saving ??= setTimeout(save, 300);
+    listeners.filter(({ keys }) => keys.some((key) => changed.includes(key))).forEach(({ listener }) => listener());
+}
+
+function save() {
+    clearTimeout(saving);
+    saving = undefined;
+    const linked = keysOf(state).filter((key) => key !== 'live' && state[key] !== DEFAULTS[key]);
+    history.replaceState(null, '', `#${new URLSearchParams(linked.map((key) => [key, state[key]]))}`);
+}
+
+/**
+ * Calls the listener now, and again whenever one of these keys of the state changes.
+ *
+ * @param {(keyof State)[]} keys
+ * @param {() => unknown} listener
+ */
+export function watch(keys, listener) {
+    listeners.push({ keys, listener });
+    listener();
+}
+
+// Back and Forward keep a running subscription, unless they lead to a state with a different subscription.
+addEventListener('popstate', () => {
+    const linked = read();
+    replace({ ...linked, live: SUBSCRIPTION.every((key) => linked[key] === state[key]) ? state.live : '' });
+});
+
+/**
+ * Returns the user properties of the subscription in the page's state, with the neighborhood as an object.
+ *
+ * @returns {Draft}
+ */
+export function subscription() {
+    try {
+        return { .../** @type {Draft} */ (parseForeign(state.json)) };
+    } catch {
+        return {};
+    }
+}
+
+/** Returns the user properties of the subscription as they are sent in a SUBSCRIBE, with every value as a string. */
+export const userProperties = () =>
+    Object.fromEntries(
+        Object.entries(subscription()).map(([name, value]) => [
+            name,
+            typeof value === 'string' ? value : JSON.stringify(value),
+        ]),
+    );

@@ -1,0 +1,224 @@
+// The Now view: the latest state of entities as a list and on the map, and the tracker's recent events. The server
+// searches the state and groups the markers, so the page does the same work for a million entities as for two thousand.
+
+import { get, latest, poll, session, settled } from '../common/api.js';
+import { $, fill, findAll, h, patch } from '../common/dom.js';
+import { eventRow } from '../common/events.js';
+import { inspect, searchResult } from '../card/inspector.js';
+import { fitDegrees, map, mapSize } from '../map/map.js';
+import { bboxParameter, payloadSummary, warningOf } from '../common/overview.js';
+import { entityHint } from '../common/picker.js';
+import { record } from '../common/readings.js';
+import { state, watch } from '../common/state.js';
+import { MOVE_MILLIS, place, repaint, things, thingsInView } from '../map/things.js';
+import { age, clock } from '../common/time.js';
+import { count, number } from '../common/values.js';
+
+/** @import { Overview, RecentEvents, StateFeature } from '#api' */
+
+const PAGE = 100;
+const MAX_LISTED = 1000;
+
+/** The timeout of a refresh. Without it, a request could hang forever, for example when a phone changes networks. */
+const TIMEOUT_MILLIS = 20_000;
+
+let limit = PAGE;
+
+/**
+ * The last response of `api/overview`. It stays on the page while the server is unreachable, as the events do.
+ *
+ * @type {Overview | null}
+ */
+let overview = null;
+/** @type {RecentEvents['events']} */
+let events = [];
+
+/**
+ * Whether the map may still move by itself to the largest cluster of entities. It does so at first, and whenever the
+ * number of entities has doubled, as when a replay begins. This stops once a link or the user has positioned the map.
+ */
+let mayFit = !state.map && !state.entity;
+
+/** The number of entities when the map was last fitted to them. */
+let fitted = 0;
+
+/**
+ * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
+ * years in the past. It is NaN for an entity that has never published.
+ *
+ * @param {StateFeature['properties']} properties
+ */
+const timeOf = ({ eventTime }) => Date.parse(eventTime ?? '');
+
+/**
+ * Returns the visible part of the map as the parameter `bbox`. It includes a margin, so that vehicles move smoothly
+ * into view.
+ */
+function viewport() {
+    const extent = map.getView().calculateExtent(mapSize().map((pixels) => pixels + 80));
+    return bboxParameter(ol.proj.transformExtent(extent, 'EPSG:3857', 'EPSG:4326'));
+}
+
+/** @param {StateFeature} entity */
+function row({ id, properties }) {
+    const { name, fixTime, silent, alarms, payloads } = properties;
+    const newest = payloads?.at(-1);
+    const time = timeOf(properties);
+    return h(
+        'button.item.thing',
+        { ariaCurrent: id === state.entity, onclick: () => inspect({ id, zoom: true }) },
+        h(`i.dot.${silent.length ? 'silent' : fixTime ? 'vehicle' : 'sensor'}`),
+        h(
+            'span',
+            h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
+            h('span.hint', newest && payloadSummary(id, newest)),
+        ),
+        silent.length > 0 && h('span.badge.bad', 'silent'),
+        Boolean(alarms?.length) && h('span.badge.bad', { title: alarms?.map(({ rule }) => rule).join(', ') }, 'alarm'),
+        h('time.hint', { title: clock(time) }, age(time)),
+    );
+}
+
+const nothingYet = () =>
+    h(
+        'div.empty.stack',
+        h('p', 'No entity has published yet. Vehicles and sensors appear here as soon as one does. Try:'),
+        h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
+        session.permissions.administer &&
+            h('p', `Or let a device publish to ${session.mqtt.host}:${session.mqtt.port}, and set it up here.`),
+        session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
+    );
+
+/** @param {Overview} overview */
+function renderList({ entities, silent, matches, list }) {
+    const more = () => {
+        limit += PAGE;
+        refresh();
+    };
+    patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
+    patch($('now-silent-count'), `Only silent (${number(silent)})`);
+    patch(
+        $('now-list'),
+        list.map(row),
+        entities === 0 ? nothingYet() : matches === 0 && h('p.empty', 'No entity that has published matches.'),
+        matches > list.length &&
+            (limit < MAX_LISTED
+                ? h('button', { onclick: more }, 'Show more')
+                : h('p.empty', `Search to find one of the other ${number(matches - list.length)}.`)),
+    );
+}
+
+/** @param {StateFeature[]} markers */
+function renderMarkers(markers) {
+    const ids = new Set(markers.map(({ id }) => id));
+    [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
+    for (const { id, geometry, properties } of markers) {
+        if (geometry?.type !== 'Point') continue;
+        const { name, count, fixTime, silent } = properties;
+        const [isVehicle, isSilent] = [fixTime != null, silent.length > 0];
+        const time = timeOf(properties);
+        place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent });
+    }
+}
+
+/**
+ * Returns a truthy value while the pointer or the keyboard focus is on a row of the event list. Hovering is ignored on
+ * a touch screen, where `:hover` persists after a tap.
+ */
+const isAimingAtEvent = () =>
+    $('now-events').querySelector(
+        matchMedia('(hover: hover)').matches ? 'button:hover, :focus-visible' : ':focus-visible',
+    );
+
+/** @param {string[]} warnings */
+function renderEvents(warnings) {
+    const hint = $('now-search').value
+        ? 'No recent event matches the search.'
+        : 'No events yet. Rules cause events, such as an arrival at a site.';
+    patch(
+        $('now-events'),
+        warnings.map((warning) => h('p.warning', warning)),
+        events.map((event) => eventRow(event, () => inspect({ id: event.entity, zoom: true }))),
+        events.length + warnings.length === 0 && h('p.hint', hint),
+    );
+}
+
+/** @param {AbortSignal} signal */
+async function load(signal) {
+    // The World view uses this data too, without the search, so that a user can see the vehicles when drawing a site.
+    const isNow = state.view === 'now';
+    const q = isNow ? $('now-search').value.trim() : '';
+    const query = { q, limit, silent: isNow && $('now-silent').checked };
+    if (mayFit && isNow && (overview?.entities ?? 1) > 2 * fitted) {
+        const { densest, entities } = await get('overview', { limit: 0 }, signal);
+        if (densest && mayFit) fitDegrees(densest);
+        if (densest) fitted = entities;
+    }
+    overview = await get('overview', { ...query, bbox: viewport() }, signal);
+    for (const { id, properties } of [...overview.markers, ...overview.list])
+        record(id, properties.payloads ?? [], properties.lastHeard);
+    renderMarkers(overview.markers);
+    return overview;
+}
+
+const refresh = poll(MOVE_MILLIS, async () => {
+    if (thingsInView() !== things.now || !session.permissions.readState) return;
+    const warning = await load(AbortSignal.timeout(TIMEOUT_MILLIS)).then(
+        warningOf,
+        (error) => `This list and the map are not up to date. ${error.message}`,
+    );
+    patch($('now-warning'), warning);
+    if (!overview) return;
+    renderList(overview);
+    repaint();
+});
+
+// The events have a poll of their own, so that the list and the map do not depend on the history database.
+const refreshEvents = poll(MOVE_MILLIS, async () => {
+    if (state.view !== 'now' || !session.permissions.readHistory) return;
+    const query = { q: $('now-search').value.trim(), limit: 30 };
+    const { value, error } = await settled(get('events', query, AbortSignal.timeout(TIMEOUT_MILLIS)));
+    // The event list is not updated while the user is about to click a row, because the row would move away.
+    if (value && !isAimingAtEvent()) events = value.events;
+    renderEvents(value?.warnings ?? [`Cannot read the events: ${error?.message}`]);
+});
+
+/** Lists the entities of the world model, such as districts or stops, that match the Now view's search text. */
+const findPlaces = latest(
+    150,
+    async (signal) => {
+        const q = $('now-search').value.trim();
+        const found =
+            q && session.permissions.readWorld ? (await get('entities', { q, limit: 4 }, signal)).entities : [];
+        const rows = found.map((each) => searchResult(each.id, each.name, entityHint(each)));
+        fill($('now-places'), found.length > 0 && [h('h2', 'Places'), h('div.list', rows)]);
+    },
+    (error) => fill($('now-places'), h('p.error', error.message)),
+);
+
+function search() {
+    limit = PAGE;
+    refresh();
+    refreshEvents();
+    findPlaces();
+}
+
+if (!session.permissions.readHistory)
+    fill($('now-events'), h('p.hint', 'To see events here, ask for the permission read-history.'));
+
+if (session.permissions.readState) {
+    $('now-search').oninput = $('now-silent').onchange = search;
+    $('now-search').onkeydown = ({ key }) => {
+        const first = findAll($('now-list'), '.thing').at(0) ?? $('now-places').querySelector('button');
+        if (key === 'Enter') first?.click();
+    };
+    // Animated moves cause no refresh, because following a vehicle moves the map constantly.
+    map.on('moveend', () => map.getView().getAnimating() || refresh());
+    for (const type of ['pointerdown', 'wheel', 'keydown'])
+        $('map').addEventListener(type, () => (mayFit = false), { passive: true });
+    watch(['entity'], () => (mayFit &&= !state.entity));
+    watch(['view', 'entity'], refresh);
+} else {
+    $('now-search').disabled = $('now-silent').disabled = true;
+    fill($('now-list'), h('p.empty', 'To see vehicles and sensors here, ask for the permission read-state.'));
+}

@@ -1,0 +1,122 @@
+// The page's copy of the stored rules, and the requests that read and change them.
+
+import { get, post, request, settled, statusOf } from '../common/api.js';
+import { bodyOf, PRESETS } from './bodies.js';
+import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
+import { rulesLoaded, rulesSaved } from '../common/signals.js';
+import { parseForeign } from '../common/values.js';
+
+/** @import { RulesStatus } from '#api' */
+/** @import { Change, Keys, Rule } from './ruleset.js' */
+
+/**
+ * The rules as they were last read. Each of `version` and `status` is null until it has been read.
+ *
+ * @type {{version: number | null, rules: Rule[], status: RulesStatus | null}}
+ */
+export const book = { version: null, rules: [], status: null };
+
+/** Thrown instead of saving a rule that is no longer as the user has seen it. */
+export class Conflict extends Error {
+    /** @param {Change} change */
+    constructor(change) {
+        const { name, before } = change;
+        super(before ? `Somebody has changed or deleted ${name} meanwhile.` : `The rule ${name} exists already.`);
+        this.change = change;
+    }
+}
+
+/** Returns false while a file owns the rules. */
+export const isEditable = () => !book.status?.file;
+
+/** @param {Rule} rule */
+export const problemsOf = (rule) =>
+    book.status?.problems.filter(({ key, name }) => key === rule.key && name === rule.name) ?? [];
+
+/**
+ * Returns the status of a webhook, or undefined for any other rule.
+ *
+ * @param {Rule} rule
+ */
+export const deliveryOf = ({ key, name }) =>
+    key === 'webhooks' ? book.status?.webhooks.find((each) => each.name === name) : undefined;
+
+/** @param {Response} response */
+export const versionOf = (response) => Number(response.headers.get('ETag')?.replace(/\D/g, ''));
+
+/** @param {number} version */
+export const ifMatch = (version) => ({ 'If-Match': `"${version}"` });
+
+async function readRules() {
+    const response = await request('GET', 'rules', undefined, null, { Accept: 'application/json' });
+    // A form sends a large integer back as the same number, such as the id of a chat in the body of a webhook.
+    const keys = /** @type {Keys} */ (parseForeign(await response.text(), Reflect.get(JSON, 'rawJSON')));
+    const read = { version: versionOf(response), rules: rulesOf(keys) };
+    Object.assign(book, read);
+    return read;
+}
+
+/** Reads the status, and the rules if they have changed. A failure of the status does not hide the rules. */
+export async function loadRules() {
+    const { value: status, error } = await settled(get('rules/status'));
+    book.status = status ?? book.status;
+    if (status?.version !== book.version) await readRules();
+    rulesLoaded.emit();
+    if (error) throw error;
+}
+
+/**
+ * Reads the rules again after the user has changed them, and tells the views.
+ *
+ * @param {string} outcome a sentence for the user
+ */
+export async function announce(outcome) {
+    // The change is stored even if this fails, and the views report that failure themselves.
+    await settled(loadRules());
+    // The delay lets a dialog close first, because screen readers ignore the page behind it.
+    setTimeout(() => rulesSaved.emit(outcome));
+}
+
+/**
+ * The file of each URL that this page has stored, so that saving again after an error writes no second file.
+ *
+ * @type {Map<string, string>}
+ */
+const urlFiles = new Map();
+
+/**
+ * Has the console store a new URL of a chat service in a file, because such a URL is a secret. Returns the change with
+ * that file in place of the URL.
+ *
+ * @param {Change} change
+ * @returns {Promise<Change>}
+ */
+async function withoutSecret(change) {
+    const { url, ...keys } = change.keys ?? {};
+    const isChat = change.key === 'webhooks' && (bodyOf(keys)?.format ?? '') in PRESETS;
+    if (!isChat || typeof url !== 'string' || url === change.before?.url) return change;
+    if (!urlFiles.has(url)) urlFiles.set(url, (await post('rules/url-files', { url })).file);
+    return { ...change, keys: { ...keys, 'url-file': urlFiles.get(url) } };
+}
+
+/**
+ * Stores all changes in one version, or none of them. Other users may have changed other rules since the user has seen
+ * them. If they have changed one of these rules, the promise is rejected with a Conflict.
+ *
+ * @param {Change[]} wanted
+ * @param {string} outcome a sentence that tells the user about the success
+ */
+export async function saveRules(wanted, outcome) {
+    const { version, rules } = await readRules();
+    const conflict = conflictIn(rules, wanted);
+    if (conflict) throw new Conflict(conflict);
+    const changes = await Promise.all(wanted.map(withoutSecret));
+    try {
+        await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
+    } catch (error) {
+        // A request can fail after its version was stored. The user would then add the same rule under another name.
+        const { value: now } = await settled((statusOf(error) ?? 500) >= 500 ? readRules() : undefined);
+        if (!now || !areStored(now.rules, changes)) throw error;
+    }
+    await announce(outcome);
+}

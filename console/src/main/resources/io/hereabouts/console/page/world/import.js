@@ -1,0 +1,564 @@
+// Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
+// again after each correction of the options. The world changes only when the user presses Import.
+
+import { get, post, request, session } from '../common/api.js';
+import { $, fill, focused, h, help } from '../common/dom.js';
+import { fitDegrees, geoJson, overlay } from '../map/map.js';
+import { editStarted, worldWritten } from '../common/signals.js';
+import { state, update, watch } from '../common/state.js';
+import { count, messageOf, number, required } from '../common/values.js';
+
+/** @import { ImportOptions, ImportOutcome, ImportPreview, UploadProgress } from '#api' */
+/** @import { Feature } from 'ol' */
+
+/** The size of each part of an upload. Reverse proxies commonly reject requests of more than 1 MB. */
+const PART_BYTES = 1_000_000;
+const TYPING_MILLIS = 300;
+const STEPS = { receiving: 'Uploading', reading: 'Reading', writing: 'Writing to the world' };
+const SEPARATORS = { ',': 'Comma', ';': 'Semicolon', tab: 'Tab', '|': 'Vertical bar' };
+const ENCODINGS = { 'UTF-8': 'UTF-8', 'windows-1252': 'Latin-1 (Windows)', 'UTF-16': 'UTF-16' };
+const FORMATS = {
+    csv: 'CSV',
+    geojson: 'GeoJSON',
+    'geojson-seq': 'GeoJSON sequence',
+    json: 'JSON',
+    gtfs: 'GTFS',
+    'osm-pbf': 'OpenStreetMap',
+    'osm-xml': 'OpenStreetMap',
+};
+/** The formats whose rows have their geometry and their id in columns. */
+const TABLES = ['csv', 'json'];
+
+const showOnMap = overlay(20);
+const heading = h('div.row');
+const form = h('div.stack');
+const findings = h('div.stack');
+const status = h('p.hint', { role: 'status' });
+const bar = h('progress', { ariaLabel: 'Progress of the import', hidden: true });
+const failure = h('p.error', { role: 'alert' });
+const confirm = h('button.primary', { ariaLabel: 'Import', onclick: importNow });
+const dismiss = h('button', { onclick: close });
+const panel = h(
+    'aside.left.stack',
+    { id: 'import', ariaLabel: 'Import a file', tabIndex: -1, hidden: true },
+    heading,
+    form,
+    findings,
+    h('div.stack.decision', failure, status, bar, h('div.row', confirm, dismiss)),
+);
+const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON, GTFS or OpenStreetMap file'));
+
+/**
+ * @typedef {object} Job
+ * @property {File} file
+ * @property {ImportOptions} given the options that the user has set
+ * @property {`uploads/${string}` | null} [path] the API path of the upload
+ * @property {ImportPreview} [preview] the last preview
+ * @property {Feature[]} [shapes] the features of that preview on the map
+ * @property {boolean} [isStale] whether the options have changed since that preview
+ * @property {AbortController | null} [task] the running step
+ * @property {string | null} [error] the failure of the last step
+ * @property {boolean} [isImporting] true during the final import
+ * @property {string | null} [refusal] the message shown if the user opens another file during the final import
+ * @property {ImportOutcome} [outcome] the result of the import
+ */
+
+/**
+ * The import in progress, or null.
+ *
+ * @type {Job | null}
+ */
+let current = null;
+
+/**
+ * Runs one step of the import, and aborts any step that is still running. `step` is called with an AbortSignal.
+ *
+ * @param {Job} job
+ * @param {(signal: AbortSignal) => Promise<void>} step
+ */
+async function run(job, step) {
+    job.task?.abort();
+    const task = (job.task = new AbortController());
+    job.error = job.refusal = null;
+    renderDecision();
+    try {
+        await step(task.signal);
+    } catch (error) {
+        if (!task.signal.aborted) job.error = messageOf(error);
+    }
+    if (task.signal.aborted) return;
+    task.abort();
+    job.task = null;
+    render();
+}
+
+/** @param {{step: UploadProgress['step'], done?: number}} progress */
+function showProgress({ step, done = 0 }) {
+    status.textContent = `${STEPS[step]}…`;
+    if (done > 0 && done < 1) bar.value = done;
+    else bar.removeAttribute('value');
+}
+
+/**
+ * Polls for the progress of a preview or an import, until the server has answered the request for it.
+ *
+ * @template T
+ * @param {Job} job
+ * @param {Promise<T>} answer
+ * @param {AbortSignal} signal
+ */
+function withProgress(job, answer, signal) {
+    showProgress({ step: 'reading' });
+    const path = required(job.path);
+    const ask = () => get(path, null, signal).then(showProgress, () => {});
+    const timer = setInterval(ask, 500);
+    return answer.finally(() => clearInterval(timer));
+}
+
+/**
+ * @param {Job} job
+ * @param {AbortSignal} signal
+ */
+async function preview(job, signal) {
+    const before = job.preview?.bbox;
+    job.preview = await withProgress(job, post(`${required(job.path)}/preview`, job.given, signal), signal);
+    job.isStale = false;
+    const { features, bbox } = job.preview;
+    job.shapes = features.flatMap(({ geometry }) => (geometry ? new ol.Feature(geoJson.readGeometry(geometry)) : []));
+    if (bbox && String(bbox) !== String(before)) fitDegrees(bbox);
+}
+
+/**
+ * Reads one part of the file into memory. If `fetch` read the file itself, it would report an unreadable file as a
+ * network failure.
+ *
+ * @param {File} file
+ * @param {number} offset
+ */
+async function partOf(file, offset) {
+    try {
+        return new Blob([await file.slice(offset, offset + PART_BYTES).arrayBuffer()]);
+    } catch {
+        throw new Error(`The browser cannot read ${file.name}. It may be a directory, or have been changed or moved.`);
+    }
+}
+
+/** @param {File[]} files */
+function open(files) {
+    if (files.length === 0) return;
+    if (current?.isImporting) {
+        current.refusal = `${files[0].name} was not opened, because an import was running. Choose it again afterwards.`;
+        update({ view: 'world' });
+        return renderDecision();
+    }
+    close();
+    const [file] = files;
+    /** @type {Job} */
+    const job = { file, given: {} };
+    current = job;
+    update({ view: 'world' });
+    render();
+    panel.focus();
+    run(job, async (signal) => {
+        if (!session.permissions.writeWorld) throw new Error('To import a file, ask for the permission write-world.');
+        if (files.length > 1) throw new Error('Drop one file at a time.');
+        showProgress({ step: 'receiving' });
+        job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
+        for (let offset = 0; offset < file.size; offset += PART_BYTES) {
+            showProgress({ step: 'receiving', done: offset / file.size });
+            await request('PATCH', `${job.path}?offset=${offset}`, await partOf(file, offset), signal);
+        }
+        await preview(job, signal);
+    });
+}
+
+/**
+ * Changes import options, and requests a new preview. For an option set to `undefined`, the server guesses the value.
+ *
+ * @param {ImportOptions} changes
+ */
+function correct(changes) {
+    const job = required(current);
+    Object.assign(job.given, changes);
+    // If the server rejects the options, the form must still show the user's choice.
+    Object.assign(required(job.preview).options, changes);
+    job.isStale = true;
+    run(job, async (signal) => {
+        showProgress({ step: 'reading' });
+        await new Promise((resolve) => setTimeout(resolve, TYPING_MILLIS));
+        await preview(job, signal);
+    });
+}
+
+function importNow() {
+    const job = required(current);
+    job.isImporting = true;
+    panel.focus();
+    run(job, async (signal) => {
+        try {
+            const answer = post(`${required(job.path)}/import`, required(job.preview).options, signal);
+            job.outcome = await withProgress(job, answer, signal);
+        } finally {
+            job.isImporting = false;
+        }
+        job.path = null;
+        worldWritten.emit(null);
+    });
+}
+
+function close() {
+    const hadFocus = panel.contains(document.activeElement);
+    current?.task?.abort();
+    // A failure is ignored, because the server deletes an abandoned upload by itself.
+    if (current?.path) fetch(`api/${current.path}`, { method: 'DELETE', keepalive: true }).catch(() => {});
+    current = null;
+    render();
+    if (hadFocus) $('import-choose').focus();
+}
+
+/**
+ * Returns a labeled drop-down list. `choices` is an array of `[value, text]` pairs.
+ *
+ * @param {string} label
+ * @param {string} value
+ * @param {string[][]} choices
+ * @param {(value: string) => unknown} onchange
+ */
+function select(label, value, choices, onchange) {
+    const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'None'], ...choices];
+    return h(
+        'label',
+        label,
+        h(
+            'select',
+            { ariaLabel: label, onchange: ({ currentTarget }) => onchange(currentTarget.value) },
+            all.map(([each, text]) => h('option', { value: each, selected: each === value }, text)),
+        ),
+    );
+}
+
+/**
+ * @param {string} label
+ * @param {string | undefined} value
+ * @param {(value: string) => unknown} onchange
+ */
+const textInput = (label, value, onchange) =>
+    h(
+        'label',
+        label,
+        h('input', {
+            ariaLabel: label,
+            value: value ?? '',
+            spellcheck: false,
+            autocapitalize: 'off',
+            // Each keystroke aborts the running preview, so an outdated preview never replaces the form while the user
+            // types.
+            oninput: ({ currentTarget }) => onchange(currentTarget.value.trim()),
+        }),
+    );
+
+/**
+ * @param {string} label
+ * @param {'repair' | 'multiline'} key
+ */
+const checkbox = (label, key) =>
+    h(
+        'label.check',
+        h('input', {
+            type: 'checkbox',
+            checked: Boolean(required(current).given[key]),
+            onchange: ({ currentTarget }) => correct({ [key]: currentTarget.checked }),
+        }),
+        label,
+    );
+
+/** @param {...keyof ImportOptions} keys */
+const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]));
+
+/**
+ * Returns a drop-down choice for each column. The values get the prefix "=", so that a column name cannot collide with
+ * the other choices of the same list.
+ *
+ * @param {string[]} columns
+ */
+const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
+
+/** @param {ImportPreview} preview */
+function tableControls(preview) {
+    const { format, options, columns } = preview;
+    const plain = columns.map((column) => [column, column]);
+    const noGeometry = unset('lon', 'lat', 'wkt', 'moving');
+    const { lon = '', lat = '', wkt, moving } = options;
+    // A different separator or encoding yields different columns, so the options that name columns are reset.
+    /** @param {ImportOptions} changes */
+    const reread = (changes) => correct({ ...noGeometry, ...unset('id', 'name', 'category-property'), ...changes });
+    /** @param {ImportOptions} changes */
+    const setPoint = (changes) => {
+        const point = { lon: options.lon, lat: options.lat, ...changes };
+        if (point.lon && point.lat) return correct({ ...noGeometry, ...point });
+        // A preview needs both the longitude and the latitude column, so the form waits until both are chosen.
+        Object.assign(options, noGeometry, point);
+        preview.problem = 'Choose the columns of longitude and latitude.';
+        render();
+    };
+    /** @param {string} value */
+    const setGeometry = (value) =>
+        value === 'point'
+            ? setPoint({})
+            : correct({ ...noGeometry, ...(value === 'moving' ? { moving: true } : { wkt: value.slice(1) }) });
+    return [
+        format === 'csv' &&
+            h(
+                'div.row',
+                select('Separator', options.separator ?? '', Object.entries(SEPARATORS), (separator) =>
+                    reread({ separator }),
+                ),
+                select('Encoding', options.encoding ?? '', Object.entries(ENCODINGS), (encoding) =>
+                    reread({ encoding }),
+                ),
+            ),
+        select(
+            'Geometry',
+            moving ? 'moving' : wkt ? `=${wkt}` : 'point',
+            [
+                ['point', 'Longitude and latitude'],
+                ['moving', 'None, because the entities move'],
+                ...columns.map((column) => [`=${column}`, `WKT or GeoJSON from ${column}`]),
+            ],
+            setGeometry,
+        ),
+        !moving &&
+            !wkt &&
+            h(
+                'div.row',
+                select('Longitude', lon, plain, (value) =>
+                    setPoint({ lon: value, ...(value === lat && { lat: lon }) }),
+                ),
+                select('Latitude', lat, plain, (value) => setPoint({ lat: value, ...(value === lon && { lon: lat }) })),
+            ),
+    ];
+}
+
+/** @param {ImportPreview} preview */
+function entityControls({ format, options, columns, nameColumn }) {
+    /** @param {string} value */
+    const setId = (value) =>
+        correct({
+            id: value.startsWith('=') ? value.slice(1) : undefined,
+            'number-ids': value === 'number',
+            'id-prefix': required(current).given['id-prefix'] || (value === 'own' ? undefined : options['id-prefix']),
+        });
+    const noCategory = unset('category', 'category-property', 'category-under', 'osm');
+    /** @param {string} value */
+    const setCategories = (value) =>
+        correct({
+            ...noCategory,
+            ...(value === 'osm' && { osm: true }),
+            ...(value === 'one' && { category: options['category-under'] || 'site' }),
+            ...(value.startsWith('=') && { 'category-property': value.slice(1), 'category-under': options.category }),
+        });
+    const property = options['category-property'];
+    return [
+        h(
+            'div.row',
+            select(
+                'Id',
+                options['number-ids'] ? 'number' : options.id ? `=${options.id}` : 'own',
+                [
+                    ...(TABLES.includes(format) ? [] : [['own', 'Id of the feature']]),
+                    ...columnChoices(columns),
+                    ['number', 'Number the rows'],
+                ],
+                setId,
+            ),
+            textInput('Id prefix', options['id-prefix'], (prefix) => correct({ 'id-prefix': prefix })),
+        ),
+        columns.length > 0 &&
+            format !== 'gtfs' &&
+            select('Name', nameColumn ? `=${nameColumn}` : '', columnChoices(columns), (value) =>
+                correct({ name: value.slice(1) || undefined }),
+            ),
+        h(
+            'div.row',
+            select(
+                'Categories',
+                options.osm ? 'osm' : property ? `=${property}` : 'one',
+                [['one', 'The same for all'], ...columnChoices(columns), ['osm', 'By OpenStreetMap tags']],
+                setCategories,
+            ),
+            property
+                ? textInput('Parent category', options['category-under'], (under) =>
+                      correct({ 'category-property': property, 'category-under': under }),
+                  )
+                : !options.osm &&
+                      textInput('Category', options.category, (category) =>
+                          correct({ ...noCategory, category: category || undefined }),
+                      ),
+        ),
+    ];
+}
+
+/** @param {ImportOutcome} outcome */
+function rejections({ rejected, rejections }) {
+    return (
+        rejected > 0 && [
+            h('h3', 'Rejected rows'),
+            h(
+                'ul.rejections',
+                { ariaLabel: 'Rejected rows', tabIndex: 0 },
+                rejections.map(({ position, id, reason }) => h('li', h('b', position, id && `, ${id}`), reason)),
+                rejected > rejections.length && h('li', `${number(rejected - rejections.length)} more are not listed.`),
+            ),
+        ]
+    );
+}
+
+/**
+ * @param {ImportPreview} preview
+ * @param {ImportOutcome | undefined} imported
+ */
+function renderFindings(preview, imported) {
+    const outcome = imported ?? preview.outcome;
+    const { entities, added, replaced, rejected, duplicates, repaired, skipped, categories } = outcome;
+    const [example] = preview.features;
+    /**
+     * @param {string} name
+     * @param {number} value
+     * @param {'warn' | 'bad'} [tone]
+     */
+    const figure = (name, value, tone) =>
+        h(`div.card${value > 0 && tone ? `.${tone}` : ''}`, h('dt', name), h('dd', number(value)));
+    fill(
+        findings,
+        h(
+            'dl.figures',
+            added == null ? figure('New or replaced', entities) : figure('New', added),
+            replaced != null && figure(imported ? 'Replaced' : 'To replace', replaced, 'warn'),
+            figure('Rejected', rejected, 'bad'),
+        ),
+        duplicates > 0 &&
+            h('p.warning', `${count(duplicates, 'row repeats', 'rows repeat')} an id. The last such row is used.`),
+        example &&
+            h(
+                'p.hint',
+                'The first entity is ',
+                h('code', example.id),
+                example.name ? `, “${example.name}”. ` : '. ',
+                repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
+                skipped > 0 &&
+                    `${count(skipped, 'feature')} without a category ${skipped > 1 ? 'are' : 'is'} left out. `,
+                !imported &&
+                    preview.features.length < entities &&
+                    `The map shows a sample of ${number(preview.features.length)}.`,
+            ),
+        rejections(outcome),
+        h(
+            'div.chips',
+            categories.slice(0, 8).map((each) => h('span.chip', `${each.name} · ${number(each.count)}`)),
+            categories.length > 8 && h('span.hint', 'and more'),
+        ),
+    );
+}
+
+/**
+ * Returns a summary of the import's effects, for display next to the Import button. On a phone, the preview's figures
+ * may be scrolled out of view.
+ *
+ * @param {Partial<ImportOutcome>} outcome
+ */
+const consequences = ({ replaced, rejected = 0 }) =>
+    [
+        replaced != null && replaced > 0 && `${count(replaced, 'entity', 'entities')} will be replaced.`,
+        rejected > 0 && `${count(rejected, 'row is', 'rows are')} rejected.`,
+        'Nothing changes until you press Import.',
+    ]
+        .filter(Boolean)
+        .join(' ');
+
+function renderDecision() {
+    const { preview, outcome, task, error, refusal, isImporting, isStale } = required(current);
+    const size = preview?.outcome.entities ?? 0;
+    /** @param {number} value */
+    const entities = (value) => count(value, 'entity', 'entities');
+    failure.textContent = error ?? refusal ?? (task ? '' : (preview?.problem ?? ''));
+    bar.hidden = !task;
+    if (outcome) status.textContent = `Imported ${entities(outcome.entities)}.`;
+    else if (!task) status.textContent = failure.textContent ? '' : consequences(preview?.outcome ?? {});
+    form.inert = Boolean(isImporting);
+    confirm.hidden = Boolean(outcome);
+    confirm.disabled = Boolean(task || preview?.problem || size === 0 || isStale);
+    confirm.textContent = size > 0 ? `Import ${entities(size)}` : 'Import';
+    dismiss.disabled = Boolean(isImporting);
+    dismiss.className = outcome ? 'primary' : '';
+    dismiss.textContent = outcome ? 'Done' : 'Cancel';
+    dismiss.ariaLabel = outcome ? 'Done' : 'Cancel the import';
+}
+
+function render() {
+    panel.hidden = !current || state.view !== 'world';
+    showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
+    if (!current) return;
+    const { file, given, preview, outcome } = current;
+    fill(
+        heading,
+        h('h2', file.name, help('docs/guides/console.md#importing-a-file')),
+        preview && h('span.badge', FORMATS[preview.format]),
+    );
+    // The focused text input keeps its text and caret. Otherwise, clearing the input would fill it with the server's
+    // guess.
+    const before = focused();
+    /** @param {'repair' | 'multiline'} key */
+    const mayHelp = (key) => Boolean(preview?.outcome.rejected || preview?.problem || given[key]);
+    fill(
+        form,
+        preview &&
+            !outcome && [
+                TABLES.includes(preview.format) && tableControls(preview),
+                entityControls(preview),
+                mayHelp('repair') &&
+                    !preview.options.lon &&
+                    !preview.problem &&
+                    checkbox('Repair invalid geometries', 'repair'),
+                mayHelp('multiline') &&
+                    preview.format === 'csv' &&
+                    checkbox('Allow line breaks in values', 'multiline'),
+            ],
+    );
+    if (before instanceof HTMLInputElement && before.type === 'text' && focused().ariaLabel === before.ariaLabel) {
+        const { value, selectionStart, selectionEnd } = before;
+        Object.assign(focused(), { value, selectionStart, selectionEnd });
+    }
+    if (preview && !preview.problem) renderFindings(preview, outcome);
+    else fill(findings);
+    renderDecision();
+}
+
+$('workspace').prepend(panel);
+document.body.append(dropHint);
+watch(['view'], render);
+addEventListener('pagehide', close);
+// The import panel closes when the user edits an entity, because it would hide that form.
+editStarted.listen(() => current?.isImporting || close());
+
+$('import-choose').hidden = !session.permissions.writeWorld;
+$('import-choose').onclick = () => $('import-file').click();
+$('import-file').onchange = () => {
+    open([...required($('import-file').files)]);
+    // The input is reset, so that choosing the same file again also fires a change event.
+    $('import-file').value = '';
+};
+
+/** @param {DragEvent} event */
+const hasFiles = (event) => event.dataTransfer?.types.includes('Files');
+addEventListener('dragover', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    dropHint.hidden = false;
+});
+addEventListener('dragleave', ({ relatedTarget }) => (dropHint.hidden ||= !relatedTarget));
+addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    dropHint.hidden = true;
+    open([...required(event.dataTransfer).files]);
+});
