@@ -3,33 +3,25 @@ package io.hereabouts.field;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.Broker;
+import io.hereabouts.bridge.Subscribers;
 import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.listener.MqttServer;
-import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
-import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.bridge.runtime.CpuQuotas;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
-import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.Activations;
-import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.field.group.GroupMember;
 import io.hereabouts.field.group.GroupMetrics;
 import io.hereabouts.field.group.Roaming;
@@ -45,7 +37,6 @@ import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.PrivateFiles;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -71,9 +62,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final FieldConfig config;
-    private final Started owned;
-    private final Fencing fencing = new Fencing();
-    private final EdgeHealth health;
+    private final EdgeLifecycle lifecycle;
     private final EdgeLoop loop;
     private final JournalStore store;
     private final JournalThread thread;
@@ -91,24 +80,21 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
      * Wires and starts the parts of the edge. The calling thread may read the journal here, because the journal thread
      * runs no task until the sessions are restored.
      */
-    private FieldEdge(FieldConfig config, Started owned, MeterRegistry registry, Clock clock)
-            throws InterruptedException {
+    private FieldEdge(FieldConfig config, EdgeLifecycle lifecycle, MeterRegistry registry) throws InterruptedException {
         EdgeConfig edgeConfig = config.edge();
         var edgeMetrics = new EdgeMetrics(edgeConfig.edge(), registry);
         var groupMetrics = new GroupMetrics(registry);
         this.config = config;
-        this.owned = owned;
-        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + edgeConfig.edge(), clock, fencing::failOnLoop));
-        this.health = new EdgeHealth(fencing, loop);
-        var lifecycle = new EdgeLifecycle(owned, loop, fencing, health);
+        this.lifecycle = lifecycle;
+        this.loop = lifecycle.loop();
         var run = RunId.random();
         var eventLoops = new EventLoopBarrier();
 
         var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
         PrivateFiles.restrict(config.directory());
-        this.thread = lifecycle.own(new JournalThread(fencing, edgeConfig, clock, store));
-        health.watchThread("the journal thread", thread);
+        this.thread = lifecycle.own(new JournalThread(lifecycle.fencing(), edgeConfig, loop.clock(), store));
+        lifecycle.health().watchThread("the journal thread", thread);
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
         this.members = new StoredMembers(journal);
@@ -126,39 +112,31 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 demands,
                 gateways,
                 registry);
-        var table = new ClientTable(
-                new ClientLocations(config.edge().edgeSettings().locationMaxAge()),
-                config.edge().sessionBytes());
         var router = new LocalRouter(edgeConfig, loop, edgeMetrics, members, demands, gateways::isAnyOnline);
         var interests = router.interests;
-        var subscriptions = new Subscriptions(interests, table);
-        var activations = new Activations(interests, subscriptions, table);
         var stored = new JournalSessions(edgeConfig, run, loop, thread, store, space::hasFailed);
         var log = new JournalLog(edgeConfig, loop, thread, store, router);
-        var fanOut = new FanOut(
-                subscriptions.table(),
-                table,
+        var subscribers = new Subscribers(
+                edgeConfig,
+                loop,
                 edgeMetrics,
-                new CpuQuotas(),
-                config.edge().names());
-        var shared = SharedSubscriptions.local(
-                loop, edgeMetrics, stored.peers(), fanOut, subscriptions, interests.groups(), log);
-        var outboxes = new Outboxes(config.edge(), edgeMetrics, loop.clock(), log, table, fanOut, shared);
+                interests,
+                log,
+                (subscriptions, fanOut) -> SharedSubscriptions.local(
+                        loop, edgeMetrics, stored.peers(), fanOut, subscriptions, interests.groups(), log));
         var retained = new RetainedMessages(
-                edgeConfig, loop, edgeMetrics, journal, log, router, subscriptions.table(), outboxes, fanOut);
+                edgeConfig,
+                loop,
+                edgeMetrics,
+                journal,
+                log,
+                router,
+                subscribers.table(),
+                subscribers.outboxes(),
+                subscribers.fanOut());
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
-        var dispatcher = new DeliveryDispatcher(
-                table,
-                subscriptions,
-                activations,
-                interests.routers(),
-                fanOut,
-                outboxes,
-                edgeMetrics,
-                log,
-                List.of(shared),
-                new DeliveryDispatcher.Start(position, store.end()));
+        var dispatcher = subscribers.dispatchFrom(new DeliveryDispatcher.Start(position, store.end()), List.of());
         var security = Security.withMembers(
                 lifecycle,
                 edgeConfig,
@@ -189,23 +167,14 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, groupMetrics));
         var broker = new Broker(
                 lifecycle,
-                fencing,
-                health,
                 edgeConfig,
-                loop,
                 edgeMetrics,
                 devices,
                 security,
                 publishing,
                 sink,
-                table,
-                interests,
-                subscriptions,
-                activations,
-                fanOut,
-                outboxes,
+                subscribers,
                 dispatcher,
-                shared,
                 retained,
                 stored);
         router.addStatusListener(broker.statuses());
@@ -231,7 +200,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
             long needed = Math.min(stored.lowestNeeded(), dispatcher.lowestNeeded());
             thread.execute(() -> space.needed(needed));
         });
-        health.watch(space);
+        lifecycle.health().watch(space);
         FieldMetrics.gauges(edgeMetrics, () -> lastStatus);
         this.routes = broker.routes(Optional.empty());
         this.server = broker.start(eventLoops, Optional.empty());
@@ -259,11 +228,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     public static FieldEdge launch(FieldConfig config, MeterRegistry registry, Clock clock)
             throws InterruptedException {
         config.edge().listeners().requireFree();
-        var owned = new Started();
+        var lifecycle = new EdgeLifecycle(config.edge().edge(), clock);
         try {
-            return new FieldEdge(config, owned, registry, clock);
+            return new FieldEdge(config, lifecycle, registry);
         } catch (InterruptedException | RuntimeException e) {
-            owned.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -329,7 +298,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
 
     /** Returns a stage that completes with the reason if the edge stops by itself after an unexpected error. */
     public CompletionStage<String> end() {
-        return fencing.end();
+        return lifecycle.fencing().end();
     }
 
     /**
@@ -338,17 +307,17 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
      */
     @Override
     public Optional<String> dead() {
-        return health.dead();
+        return lifecycle.health().dead();
     }
 
     /** Returns the reasons why the edge is not ready, such as a full journal. An edge without uplink is still ready. */
     @Override
     public List<String> notReady() {
-        return health.notReady();
+        return lifecycle.health().notReady();
     }
 
     @Override
     public void close() {
-        owned.close();
+        lifecycle.close();
     }
 }

@@ -6,38 +6,27 @@ import io.hereabouts.bridge.admin.EdgeRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.FanOut;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
-import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
-import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
-import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.session.ClientDirectory;
 import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.bridge.session.Sessions;
-import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.Activations;
-import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.WillWriter;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +43,6 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Broker {
 
     private final EdgeLifecycle lifecycle;
-    private final EdgeHealth health;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
@@ -75,40 +63,37 @@ public final class Broker {
      */
     public Broker(
             EdgeLifecycle lifecycle,
-            Fencing fencing,
-            EdgeHealth health,
             EdgeConfig config,
-            EdgeLoop loop,
             EdgeMetrics metrics,
             Devices devices,
             Security security,
             Publishing publishing,
             PublicationLookup lookup,
-            ClientTable table,
-            Interests interests,
-            Subscriptions subscriptions,
-            Activations activations,
-            FanOut fanOut,
-            Outboxes outboxes,
+            Subscribers subscribers,
             DeliveryDispatcher dispatcher,
-            SharedSubscriptions shared,
             RetainedSource retained,
             SessionStore store) {
         this.lifecycle = lifecycle;
-        this.health = health;
         this.config = config;
-        this.loop = loop;
+        this.loop = lifecycle.loop();
         this.metrics = metrics;
         this.devices = devices;
         this.security = security;
         this.publishing = publishing;
-        this.statuses = new StatusTopics(config, loop, interests, subscriptions.table(), table, outboxes::sendUnstored);
-        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscriptions.table());
+        this.statuses = new StatusTopics(
+                config,
+                loop,
+                subscribers.interests,
+                subscribers.table(),
+                subscribers.clients,
+                subscribers.outboxes()::sendUnstored);
+        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscribers.table());
         this.unrecognized = new UnrecognizedMessages(
                 devices::current, loop.clock(), ThreadLocalRandom.current().nextLong());
         devices.onChange(unrecognized::rulesChanged);
-        var authorizer = new SessionAuthorizer(config, loop, metrics, security, table, subscriptions.table());
-        var wills = new WillWriter(fencing, config, loop, metrics, publishing, security::mayPublishWill);
+        var authorizer =
+                new SessionAuthorizer(config, loop, metrics, security, subscribers.clients, subscribers.table());
+        var wills = new WillWriter(lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill);
         var sessionHandling = new Sessions(
                 config,
                 loop,
@@ -116,28 +101,26 @@ public final class Broker {
                 MONOTONIC,
                 metrics,
                 store,
-                table,
-                subscriptions,
+                subscribers.clients,
+                subscribers.subscriptions,
                 dispatcher,
-                outboxes,
-                fanOut.events(),
-                shared,
+                subscribers.outboxes(),
+                subscribers.fanOut().events(),
+                subscribers.shared,
                 wills,
                 lookup,
-                List.of(activations, retained, authorizer, statuses, named));
-        this.sessions = new SessionService(lifecycle, fencing, loop, store, sessionHandling);
-        health.checkReadiness(sessions::notReady);
-        registerGauges(sessions.directory(), outboxes, fanOut.events());
-        metrics.gauge("hereabouts.edge.session.bytes", table.memory()::used);
-        metrics.gauge("hereabouts.edge.session.limit.bytes", config::sessionBytes);
-        loop.every(EdgeLoop.TICK, outboxes::retry);
+                List.of(subscribers.activations, retained, authorizer, statuses, named));
+        this.sessions = new SessionService(lifecycle, loop, store, sessionHandling);
+        lifecycle.health().checkReadiness(sessions::notReady);
+        metrics.gauge("hereabouts.edge.sessions", sessions.directory()::sessions);
+        metrics.gauge("hereabouts.edge.connections", sessions.directory()::connections);
         this.subscribing = new SubscriptionService(
                 config,
                 loop,
                 metrics,
-                interests,
-                subscriptions,
-                activations,
+                subscribers.interests,
+                subscribers.subscriptions,
+                subscribers.activations,
                 sessions.storage(),
                 retained,
                 List.of(statuses, named, authorizer));
@@ -146,21 +129,12 @@ public final class Broker {
         this.clients = new ClientReports(
                 loop,
                 sessions.directory(),
-                subscriptions,
-                outboxes,
-                fanOut,
+                subscribers.subscriptions,
+                subscribers.outboxes(),
+                subscribers.fanOut(),
                 devices,
                 publishing.points(),
-                new AccessChecks(security, table));
-    }
-
-    private void registerGauges(ClientDirectory directory, Outboxes outboxes, Events events) {
-        metrics.gauge("hereabouts.edge.sessions", directory::sessions);
-        metrics.gauge("hereabouts.edge.connections", directory::connections);
-        metrics.sampledGauge(loop, "hereabouts.edge.in.flight", outboxes::inFlight);
-        metrics.sampledGauge(loop, "hereabouts.edge.queued", outboxes::waiting);
-        metrics.sampledGauge(loop, "hereabouts.edge.pending.bytes", outboxes::bufferedBytes);
-        metrics.sampledGauge(loop, "hereabouts.edge.tracks.bytes", events::bytes);
+                new AccessChecks(security, subscribers.clients));
     }
 
     public SessionService sessions() {
@@ -181,7 +155,8 @@ public final class Broker {
 
     /** Creates the HTTP routes for operators. */
     public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
-        return new EdgeRoutes(health, config, metrics, security, sessions, clients, unrecognized, fieldEdges);
+        return new EdgeRoutes(
+                lifecycle.health(), config, metrics, security, sessions, clients, unrecognized, fieldEdges);
     }
 
     /**
@@ -192,7 +167,7 @@ public final class Broker {
      */
     public MqttServer start(EventLoopBarrier eventLoops, Optional<FieldEdges> fieldEdges) {
         var connections = lifecycle.own(new Connections(
-                health,
+                lifecycle.health(),
                 config,
                 loop,
                 metrics,
@@ -209,9 +184,9 @@ public final class Broker {
                 lifecycle.own(MqttServer.start(config, loop.clock(), metrics, security.refusals(), connections));
         for (Executor eventLoop : server.eventLoops()) {
             eventLoops.add(eventLoop);
-            health.watchThread("an MQTT event loop", eventLoop);
+            lifecycle.health().watchThread("an MQTT event loop", eventLoop);
         }
-        health.checkReadiness(server::notReady);
+        lifecycle.health().checkReadiness(server::notReady);
         lifecycle.start();
         return server;
     }

@@ -6,14 +6,10 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.delivery.ControlRecords;
 import io.hereabouts.bridge.delivery.DeliveryConsumer;
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.listener.MqttServer;
-import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.BusyBatching;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
@@ -21,30 +17,23 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.retained.RetainedPublications;
-import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.bridge.runtime.CpuQuotas;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
-import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
-import io.hereabouts.bridge.subscription.Activations;
 import io.hereabouts.bridge.subscription.InterestStore;
 import io.hereabouts.bridge.subscription.InterestWriter;
-import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -74,12 +63,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(Edge.class);
 
-    // These two are package-private, so that tests can block the edge loop and probe it.
-    final EdgeLoop loop;
-    final EdgeHealth health;
+    /** Not private, so that tests can block the edge loop and probe it. */
+    final EdgeLifecycle lifecycle;
 
-    private final Started owned;
-    private final Fencing fencing = new Fencing();
     private final EdgeConfig config;
     final MqttServer server;
     private final ClientReports clients;
@@ -88,14 +74,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     /**
      * Constructs the features in the order of their dependencies, and opens the listeners. Everything that has to be
-     * closed is added to {@code owned}.
+     * closed is registered with the life cycle.
      */
-    private Edge(Started owned, EdgeConfig config, EdgeMetrics metrics) throws InterruptedException {
-        this.owned = owned;
+    private Edge(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) throws InterruptedException {
+        this.lifecycle = lifecycle;
         this.config = config;
-        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + config.edge(), Clock.systemUTC(), fencing::failOnLoop));
-        this.health = new EdgeHealth(fencing, loop);
-        var lifecycle = new EdgeLifecycle(owned, loop, fencing, health);
+        EdgeLoop loop = lifecycle.loop();
         var run = RunId.random();
         var eventLoops = new EventLoopBarrier();
 
@@ -103,25 +87,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
         Generations initial = ClusterMember.checkTopics(config);
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
         lifecycle.own(() -> admin.close(Duration.ZERO));
-        EdgeProducers producers = EdgeProducers.open(lifecycle, health, config, initial);
+        EdgeProducers producers = EdgeProducers.open(lifecycle, config, initial);
         var interestWriter = new InterestWriter(config, loop, producers.control());
         this.member = ClusterMember.join(
-                lifecycle,
-                fencing,
-                health,
-                config,
-                run,
-                loop,
-                metrics,
-                producers.control(),
-                initial,
-                interestWriter::isFlushed);
-        var devices = Devices.stored(lifecycle, health, config, metrics);
+                lifecycle, config, run, loop, metrics, producers.control(), initial, interestWriter::isFlushed);
+        var devices = Devices.stored(lifecycle, config, metrics);
         member.reportRules(devices);
-        var sessionTopic = new SessionTopic(lifecycle, fencing, config, run, loop, producers.kafkaDown());
+        var sessionTopic = new SessionTopic(lifecycle, config, run, loop, producers.kafkaDown());
 
         // The features that write publications to Kafka, and read deliveries from it.
-        var table = new ClientTable(new ClientLocations(config.edgeSettings().locationMaxAge()), config.sessionBytes());
         var backpressure = Backpressure.start(
                 config.edge(),
                 run,
@@ -132,26 +106,27 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 producers.kafkaDown());
         var batching = BusyBatching.start(lifecycle, config.clientId("batching"));
         var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure, batching);
-        var store = new InterestStore(lifecycle, fencing, config, loop, metrics, interestWriter, initial);
+        var store = new InterestStore(lifecycle, config, loop, metrics, interestWriter, initial);
         var interests = store.interests();
-        var subscriptions = new Subscriptions(interests, table);
-        var activations = new Activations(interests, subscriptions, table);
         var generations = member.followGenerations(initial, writer, interests);
         var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
-        var fanOut = new FanOut(subscriptions.table(), table, metrics, new CpuQuotas(), config.names());
-        var shared = SharedSubscriptions.start(
-                lifecycle,
-                fencing,
+        var subscribers = new Subscribers(
+                config,
                 loop,
                 metrics,
-                sessionTopic.peers(),
-                fanOut,
-                subscriptions,
-                interests.groups(),
-                interestWriter,
-                writer,
-                logs);
-        var outboxes = new Outboxes(config, metrics, loop.clock(), logs, table, fanOut, shared);
+                interests,
+                logs,
+                (subscriptions, fanOut) -> SharedSubscriptions.start(
+                        lifecycle,
+                        loop,
+                        metrics,
+                        sessionTopic.peers(),
+                        fanOut,
+                        subscriptions,
+                        interests.groups(),
+                        interestWriter,
+                        writer,
+                        logs));
         var retained = new RetainedPublications(
                 lifecycle,
                 config,
@@ -161,10 +136,10 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 writer,
                 generations,
                 interests,
-                subscriptions.table(),
-                outboxes,
-                fanOut);
-        var security = new Security(lifecycle, health, config, loop, metrics, interests, generations);
+                subscribers.table(),
+                subscribers.outboxes(),
+                subscribers.fanOut());
+        var security = new Security(lifecycle, config, loop, metrics, interests, generations);
         ReplayThrottle replays =
                 lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
                         .at(generations.get().published())));
@@ -184,38 +159,20 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 security::isKnown);
         var consumer = new DeliveryConsumer(
                 lifecycle, config, loop, eventLoops, metrics, admin, sessionTopic.checkpoint(), backpressure::passed);
-        var dispatcher = new DeliveryDispatcher(
-                table,
-                subscriptions,
-                activations,
-                interests.routers(),
-                fanOut,
-                outboxes,
-                metrics,
-                logs,
-                List.of(retained, shared),
-                consumer.start());
+        var dispatcher = subscribers.dispatchFrom(consumer.start(), List.of(retained));
 
         // Sessions, subscribing and connections, which are the same on a field edge.
+        var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));
         var broker = new Broker(
                 lifecycle,
-                fencing,
-                health,
                 config,
-                loop,
                 metrics,
                 devices,
                 security,
                 publishing,
-                lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer())),
-                table,
-                interests,
-                subscriptions,
-                activations,
-                fanOut,
-                outboxes,
+                lookup,
+                subscribers,
                 dispatcher,
-                shared,
                 retained,
                 sessionTopic);
         var unused = broker.sessions().vacated().thenRun(member::vacate);
@@ -226,7 +183,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 metrics,
                 sessionTopic.peers().registry(),
                 broker.sessions(),
-                subscriptions.table(),
+                subscribers.table(),
                 broker.statuses(),
                 generations));
 
@@ -234,7 +191,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         store.withdrawStale();
         var control = new ControlRecords(
                 interests, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
-        consumer.follow(dispatcher, control, shared::capacity);
+        consumer.follow(dispatcher, control, subscribers.shared::capacity);
         retained.start(dispatcher::position);
         this.clients = broker.clients();
         this.routes = broker.routes(fieldEdges);
@@ -266,15 +223,15 @@ public final class Edge implements AutoCloseable, HealthCheck {
      */
     public static Edge launch(EdgeConfig config, MeterRegistry registry) {
         config.listeners().requireFree();
-        var owned = new Started();
+        var lifecycle = new EdgeLifecycle(config.edge(), Clock.systemUTC());
         try {
-            return new Edge(owned, config, new EdgeMetrics(config.edge(), registry));
+            return new Edge(lifecycle, config, new EdgeMetrics(config.edge(), registry));
         } catch (InterruptedException e) {
-            owned.close();
+            lifecycle.close();
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while starting edge " + config.edge(), e);
         } catch (RuntimeException e) {
-            owned.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -310,13 +267,13 @@ public final class Edge implements AutoCloseable, HealthCheck {
      * edge then stops by itself.
      */
     public CompletionStage<String> end() {
-        return fencing.end();
+        return lifecycle.fencing().end();
     }
 
     /** Returns the reason if a thread of the edge has failed or is stuck, or if the edge has lost its lease. */
     @Override
     public Optional<String> dead() {
-        return health.dead();
+        return lifecycle.health().dead();
     }
 
     /**
@@ -325,12 +282,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
      */
     @Override
     public List<String> notReady() {
-        return health.notReady();
+        return lifecycle.health().notReady();
     }
 
     /** Drains the connections, closes the listeners, stores the sessions, and stops the edge. */
     @Override
     public void close() {
-        owned.close();
+        lifecycle.close();
     }
 }

@@ -34,7 +34,7 @@ class EdgeFailureIT {
         MqttTestClient publisher = stack.client(edge, "publisher");
         publisher.publish("t", AT_LEAST_ONCE, "2", "entity", "a");
 
-        edge.loop.execute(() -> {
+        edge.lifecycle.loop().execute(() -> {
             throw new IllegalStateException("half done");
         });
 
@@ -81,7 +81,7 @@ class EdgeFailureIT {
 
     @Test
     void shouldFailLivenessWhileAThreadIsStuck() {
-        assertDeadWhileBlocked("the edge loop", edge.loop);
+        assertDeadWhileBlocked("the edge loop", edge.lifecycle.loop());
         assertDeadWhileBlocked("an MQTT event loop", edge.server.eventLoops().get(0));
     }
 
@@ -91,7 +91,7 @@ class EdgeFailureIT {
         try {
             // The test ticks the watchdog itself, so that it need not wait 30 s.
             await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
-                edge.health.probeThreads();
+                edge.lifecycle.health().probeThreads();
                 assertThat(edge.dead().orElse("live")).startsWith(name + " is stuck");
             });
         } finally {

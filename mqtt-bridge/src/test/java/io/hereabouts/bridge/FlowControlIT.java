@@ -51,7 +51,7 @@ class FlowControlIT {
         try (RawMqtt flood = new RawMqtt(edge.port(), "127.0.0.1")) {
             flood.connect(new byte[] {'f'}, "", "", new byte[0]);
             assertThat(flood.reason()).isZero();
-            edge.loop.execute(released::join);
+            edge.lifecycle.loop().execute(released::join);
             for (String payload : payloads) {
                 // These bytes are a PUBLISH at QoS 0 to the topic name "t", without properties.
                 flood.send(0x30, ("\0\1t\0" + payload).getBytes(StandardCharsets.UTF_8));

@@ -6,12 +6,10 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducer;
-import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.runtime.kafka.EdgesLog;
@@ -37,7 +35,6 @@ public final class ClusterMember {
     private static final int MISSED_HEARTBEATS = 3;
 
     private final EdgeLifecycle lifecycle;
-    private final EdgeHealth health;
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final Lease lease;
@@ -50,16 +47,9 @@ public final class ClusterMember {
     private volatile boolean isVacant;
 
     private ClusterMember(
-            EdgeLifecycle lifecycle,
-            EdgeHealth health,
-            EdgeConfig config,
-            EdgeLoop loop,
-            Lease lease,
-            LeaseWatch watch,
-            boolean isNew) {
+            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Lease lease, LeaseWatch watch, boolean isNew) {
         this.isNew = isNew;
         this.lifecycle = lifecycle;
-        this.health = health;
         this.config = config;
         this.loop = loop;
         this.lease = lease;
@@ -85,8 +75,6 @@ public final class ClusterMember {
      */
     public static ClusterMember join(
             EdgeLifecycle lifecycle,
-            Fencing fencing,
-            EdgeHealth health,
             EdgeConfig config,
             RunId run,
             EdgeLoop loop,
@@ -101,8 +89,8 @@ public final class ClusterMember {
                 new CompactedTopicWriter(producer, config.topics().edges(), loop),
                 MONOTONIC,
                 run.value());
-        fencing.onFenced(loop, lease::lose);
-        fencing.onLoopFailure(producer::abandon);
+        lifecycle.fencing().onFenced(loop, lease::lose);
+        lifecycle.fencing().onLoopFailure(producer::abandon);
         EdgesLog log = lifecycle.own(new EdgesLog(config.kafka(), config.clientId("lease"), config.topics()));
         String predecessor = LeaseClaim.take(log, config.edge(), lease.record());
         LeaseWatch watch = lifecycle.own(LeaseWatch.start(
@@ -113,13 +101,13 @@ public final class ClusterMember {
                     }
                     metrics.leaseLost(loss.name().toLowerCase(Locale.ROOT));
                     LOG.error("{}; stopping this edge", reason);
-                    fencing.fence(reason);
+                    lifecycle.fencing().fence(reason);
                 }));
-        ClusterMember member = new ClusterMember(lifecycle, health, config, loop, lease, watch, predecessor.isEmpty());
-        lifecycle.own(() -> member.leave(fencing, interestsFlushed));
+        ClusterMember member = new ClusterMember(lifecycle, config, loop, lease, watch, predecessor.isEmpty());
+        lifecycle.own(() -> member.leave(interestsFlushed));
         lifecycle.afterStart(() -> member.hasListened = true);
-        health.watch(watch.health());
-        health.checkReadiness(member::checkLease);
+        lifecycle.health().watch(watch.health());
+        lifecycle.health().checkReadiness(member::checkLease);
         lifecycle.afterStart(() -> loop.execute(lease::renew));
         loop.every(config.tuning().heartbeat(), lease::renew);
         loop.every(config.tuning().retry(), lease::retry);
@@ -137,11 +125,11 @@ public final class ClusterMember {
      * the sessions' deliveries are kept for {@code edge.expiry}. A new edge that never accepted clients also deletes
      * the Kafka topic for its deliveries, unless somebody else has created that topic.
      */
-    private void leave(Fencing fencing, BooleanSupplier interestsFlushed) throws InterruptedException {
+    private void leave(BooleanSupplier interestsFlushed) throws InterruptedException {
         // The LeaseWatch is closed first, because it would mistake this edge's own deletion of the lease for a loss.
         watch.close();
         boolean neverServed = isNew && !hasListened;
-        if (neverServed && hasCreatedTopic && !fencing.isFenced()) {
+        if (neverServed && hasCreatedTopic && !lifecycle.fencing().isFenced()) {
             KafkaTopics.delete(config, FLUSH_TIMEOUT);
         }
         long start = System.nanoTime();
@@ -167,7 +155,7 @@ public final class ClusterMember {
      */
     public Supplier<Generations> followGenerations(Generations known, PublicationWriter writer, Interests interests)
             throws InterruptedException {
-        return GenerationChange.follow(lifecycle, health, config, loop, lease, known, writer, interests);
+        return GenerationChange.follow(lifecycle, config, loop, lease, known, writer, interests);
     }
 
     /** Keeps the lease up to date with the version of the rules that the edge uses. */

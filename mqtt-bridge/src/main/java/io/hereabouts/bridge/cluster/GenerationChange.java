@@ -4,7 +4,6 @@ import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.publish.PublicationWriter;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.Interests;
@@ -58,7 +57,6 @@ final class GenerationChange implements AutoCloseable {
     /** Starts following the Kafka topic {@code generations}; see {@link ClusterMember#followGenerations}. */
     static Supplier<Generations> follow(
             EdgeLifecycle lifecycle,
-            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             Lease lease,
@@ -71,7 +69,7 @@ final class GenerationChange implements AutoCloseable {
             GenerationsTopic topic = lifecycle.own(GenerationsTopic.follow(
                     config.kafka(), config.clientId("generations"), config.topics(), START_TIMEOUT, change::changed));
             lifecycle.own(change);
-            health.watch(topic);
+            lifecycle.health().watch(topic);
             loop.every(EdgeLoop.TICK, change::tick);
             return topic::now;
         } catch (TimeoutException e) {

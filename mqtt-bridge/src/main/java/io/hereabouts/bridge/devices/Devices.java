@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.rules.EventTopics;
@@ -29,7 +28,7 @@ public final class Devices {
      *
      * @throws IllegalStateException if {@code rules.file} is invalid; the message lists all problems
      */
-    public static Devices stored(EdgeLifecycle lifecycle, EdgeHealth health, EdgeConfig config, EdgeMetrics metrics) {
+    public static Devices stored(EdgeLifecycle lifecycle, EdgeConfig config, EdgeMetrics metrics) {
         Optional<WatchedFile<RuleSet>> file = RulesFile.of(config.settings(), config.descriptors())
                 .map(source -> lifecycle.own(source.copyTo(config.kafka(), config.topics(), outcome -> {
                     // An applied change is counted when it comes back from Kafka.
@@ -43,7 +42,7 @@ public final class Devices {
                 config.topics(),
                 config.descriptors(),
                 metrics::devicesReload));
-        health.watch(follower);
+        lifecycle.health().watch(follower);
         return new Devices(Optional.of(follower), file);
     }
 

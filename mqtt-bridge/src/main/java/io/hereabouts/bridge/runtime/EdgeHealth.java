@@ -22,7 +22,7 @@ public final class EdgeHealth implements HealthCheck {
     private final List<HealthCheck> checks = new CopyOnWriteArrayList<>();
     private final List<Supplier<Optional<String>>> readiness = new CopyOnWriteArrayList<>();
 
-    public EdgeHealth(Fencing fencing, EdgeLoop loop) {
+    EdgeHealth(Fencing fencing, EdgeLoop loop) {
         this.fencing = fencing;
         this.loop = loop;
         watchdog.watch("the edge loop", loop::probe);

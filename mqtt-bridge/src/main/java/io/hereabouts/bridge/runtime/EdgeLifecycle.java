@@ -1,13 +1,16 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.Started;
+import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Starts and closes the features of an edge in order. A feature registers its readers and its resources here while it
- * is constructed. An edge goes through these steps:
+ * Starts, supervises and closes the features of an edge. It runs the edge loop, and closes the edge if that loop or a
+ * reader fails. A feature registers its readers, health checks and resources here while it is constructed. An edge goes
+ * through these steps:
  *
  * <ol>
  *   <li>The features are constructed, each after the features that it needs.
@@ -18,21 +21,30 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>Thread-safe.
  */
-public final class EdgeLifecycle {
+public final class EdgeLifecycle implements AutoCloseable {
 
-    private final Started owned;
+    private final Started owned = new Started();
+    private final Fencing fencing = new Fencing();
     private final EdgeLoop loop;
-    private final Fencing fencing;
     private final EdgeHealth health;
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private final List<Runnable> beforeClose = new CopyOnWriteArrayList<>();
 
-    /** @param owned receives everything that has to be closed; closing it closes the edge */
-    public EdgeLifecycle(Started owned, EdgeLoop loop, Fencing fencing, EdgeHealth health) {
-        this.owned = owned;
-        this.loop = loop;
-        this.fencing = fencing;
-        this.health = health;
+    public EdgeLifecycle(EdgeId edge, Clock clock) {
+        this.loop = owned.add(new EdgeLoop("hereabouts-edge-" + edge, clock, fencing::failOnLoop));
+        this.health = new EdgeHealth(fencing, loop);
+    }
+
+    public EdgeLoop loop() {
+        return loop;
+    }
+
+    public Fencing fencing() {
+        return fencing;
+    }
+
+    public EdgeHealth health() {
+        return health;
     }
 
     /** Registers a resource to be closed with the edge, and returns it. Resources are closed in reverse order. */
@@ -101,5 +113,10 @@ public final class EdgeLifecycle {
         beforeClose.forEach(task -> owned.add(task::run));
         // The closing runs on a new thread, because it stops all existing threads of the edge.
         var unused = fencing.end().thenRunAsync(owned::close, task -> new Thread(task, "hereabouts-edge-end").start());
+    }
+
+    @Override
+    public void close() {
+        owned.close();
     }
 }

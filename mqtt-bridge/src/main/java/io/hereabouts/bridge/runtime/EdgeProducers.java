@@ -36,17 +36,18 @@ public record EdgeProducers(
      *
      * @throws IllegalStateException if Kafka is unavailable
      */
-    public static EdgeProducers open(
-            EdgeLifecycle lifecycle, EdgeHealth health, EdgeConfig config, Generations generations) {
+    public static EdgeProducers open(EdgeLifecycle lifecycle, EdgeConfig config, Generations generations) {
         KafkaConnection kafka = config.kafka();
         TopicCatalogue topics = config.topics();
         Duration timeout = config.edgeSettings().publishTimeout();
         List<String> published = List.of(topics.at(generations.published()).publications(), topics.retained());
         List<String> control = List.of(topics.interests(), topics.edges());
         KafkaHealth kafkaHealth = new KafkaHealth();
-        health.checkReadiness(() -> kafkaHealth.isDown()
-                ? Optional.of("Kafka does not answer: publications are refused")
-                : Optional.empty());
+        lifecycle
+                .health()
+                .checkReadiness(() -> kafkaHealth.isDown()
+                        ? Optional.of("Kafka does not answer: publications are refused")
+                        : Optional.empty());
         return new EdgeProducers(
                 lifecycle.own(EdgeProducer.open(
                         lingering(kafka), config.clientId("publications"), timeout, published, kafkaHealth)),

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.security;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.EdgeHealth;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -52,13 +51,18 @@ public final class Security {
      */
     public Security(
             EdgeLifecycle lifecycle,
-            EdgeHealth health,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Interests interests,
             Supplier<Generations> generations) {
-        this(lifecycle, config, loop, metrics, interests, new AuthorizedEntityCache(health, config, generations));
+        this(
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                interests,
+                new AuthorizedEntityCache(lifecycle.health(), config, generations));
     }
 
     /**

@@ -39,9 +39,8 @@ public final class SessionService {
      *
      * @param store the store that {@code sessions} was constructed with
      */
-    public SessionService(
-            EdgeLifecycle lifecycle, Fencing fencing, EdgeLoop loop, SessionStore store, Sessions sessions) {
-        this.fencing = fencing;
+    public SessionService(EdgeLifecycle lifecycle, EdgeLoop loop, SessionStore store, Sessions sessions) {
+        this.fencing = lifecycle.fencing();
         this.loop = loop;
         this.store = store;
         this.sessions = sessions;

@@ -51,15 +51,11 @@ public final class SessionTopic implements SessionStore {
      * @throws KafkaException if Kafka is unavailable
      */
     public SessionTopic(
-            EdgeLifecycle lifecycle,
-            Fencing fencing,
-            EdgeConfig config,
-            RunId run,
-            EdgeLoop loop,
-            BooleanSupplier kafkaDown) {
+            EdgeLifecycle lifecycle, EdgeConfig config, RunId run, EdgeLoop loop, BooleanSupplier kafkaDown) {
+
         StoredSessions registry = new StoredSessions();
         this.lifecycle = lifecycle;
-        this.fencing = fencing;
+        this.fencing = lifecycle.fencing();
         this.config = config;
         this.run = run;
         this.loop = loop;

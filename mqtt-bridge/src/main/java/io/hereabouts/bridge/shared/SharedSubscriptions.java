@@ -11,7 +11,6 @@ import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.InterestWriter;
 import io.hereabouts.bridge.subscription.KnownGroups;
@@ -69,7 +68,6 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
      */
     public static SharedSubscriptions start(
             EdgeLifecycle lifecycle,
-            Fencing fencing,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Peers peers,
@@ -84,7 +82,8 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
         boolean restarted = peers.checkpoint(peers.self().value()).isPresent();
         loop.every(EdgeLoop.TICK, () -> rerouter.tick(loop.now()));
         loop.every(EdgeLoop.TICK, failovers::tick);
-        lifecycle.beforeClose(new SharedDrain(fencing, loop, groups, interests::isFlushed, rerouter)::await);
+        lifecycle.beforeClose(
+                new SharedDrain(lifecycle.fencing(), loop, groups, interests::isFlushed, rerouter)::await);
         return new SharedSubscriptions(
                 subscriptions,
                 groups,

@@ -42,13 +42,12 @@ public final class InterestStore {
      */
     public InterestStore(
             EdgeLifecycle lifecycle,
-            Fencing fencing,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             InterestWriter writer,
             Generations generations) {
-        this.fencing = fencing;
+        this.fencing = lifecycle.fencing();
         this.config = config;
         this.loop = loop;
         this.metrics = metrics;
