@@ -14,6 +14,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.message.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +129,7 @@ final class EventForwarder implements TopicFollower.Task {
                 producer.send(DeadLetters.record(topics.deadLetters(), record, DeadLetters.UNDECODABLE, e.getMessage()))
                         .get();
             }
-            metrics.publication(TrackerMetrics.Outcome.DEAD_LETTER);
+            metrics.publication(Outcome.DEAD_LETTER);
         }
     }
 

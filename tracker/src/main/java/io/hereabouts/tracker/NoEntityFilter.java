@@ -3,7 +3,7 @@ package io.hereabouts.tracker;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.tracker.TrackerMetrics.Outcome;
+import io.hereabouts.tracker.message.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,6 +6,12 @@ import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.entity.EntityQuota;
+import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.store.LocalState;
+import io.hereabouts.tracker.store.TrackerChangelog;
+import io.hereabouts.tracker.time.HeartbeatClock;
+import io.hereabouts.tracker.time.TrackerGroups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +66,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
         this.metrics = metrics;
         this.generations = generations;
         this.groups = groups;
-        this.local = new LocalState(config, groups);
+        this.local = new LocalState(config.kafka(), config.topics(), config.stateDirectory(), config.threads(), groups);
         metrics.gauge("entities", () -> quota().map(EntityQuota::entities).orElse(0L));
         metrics.gauge("lag", () -> running().map(TrackerStreams::lag).orElse(Double.NaN));
     }

@@ -13,7 +13,21 @@ import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import io.hereabouts.tracker.TrackerMetrics.Outcome;
+import io.hereabouts.tracker.entity.EntityQuota;
+import io.hereabouts.tracker.entity.EntityStore;
+import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.geofence.GeofenceVisits;
+import io.hereabouts.tracker.geofence.MovingEntities;
+import io.hereabouts.tracker.message.ForgetRequest;
+import io.hereabouts.tracker.message.Outcome;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.silence.MemberScan;
+import io.hereabouts.tracker.time.ClockSetBack;
+import io.hereabouts.tracker.time.TimerClock;
+import io.hereabouts.tracker.time.TimerQueue;
+import io.hereabouts.tracker.time.Uptime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -370,7 +384,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     }
 
     private void punctuate() {
-        MovingEntities moving = rules.get().moving();
+        MovingEntities moving = rules.get().geofences().moving();
         long everywhere = IntStream.range(0, partitions)
                 .mapToLong(clock::processedUntil)
                 .min()
@@ -393,7 +407,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      */
     private long timersUntil() {
         long until = clock.processedUntil(context().taskId().partition());
-        boolean awaitsHeartbeat = context().currentSystemTimeMs() - setBackSeenAt < 2 * EdgeUptime.MAX_HEARTBEAT_GAP;
+        boolean awaitsHeartbeat = context().currentSystemTimeMs() - setBackSeenAt < 2 * Uptime.MAX_HEARTBEAT_GAP;
         return awaitsHeartbeat ? Math.min(until, setBackTo) : until;
     }
 
@@ -474,7 +488,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
         track.fireDwellTimers(processed);
-        track.fireAlarmTimers(processed, EntityTrack.NEVER);
+        track.fireAlarmTimers(processed, Uptime.NEVER);
         track.exitStale(processed);
         track.fireSilenceTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {

@@ -12,6 +12,10 @@ import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.tracker.entity.EntityQuota;
+import io.hereabouts.tracker.geofence.PositionFeed;
+import io.hereabouts.tracker.rules.RuleResolver;
+import io.hereabouts.tracker.time.TrackerGroups;
 import io.hereabouts.tracker.webhook.WebhookSettings;
 import io.hereabouts.tracker.webhook.Webhooks;
 import io.hereabouts.world.WorldModel;
@@ -86,7 +90,12 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {}));
             TrackerGroups groups = started.add(new TrackerGroups(config.kafka()));
             this.positions = started.add(new PositionFeed(
-                    config, () -> config.topics().at(generations.now().current()), groups, registry));
+                    config.kafka(),
+                    config.names(),
+                    config.positionMaxAge(),
+                    () -> config.topics().at(generations.now().current()),
+                    groups,
+                    registry));
             this.resolver = new RuleResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.webhooks = started.add(new Webhooks(

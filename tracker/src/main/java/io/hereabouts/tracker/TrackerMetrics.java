@@ -2,6 +2,12 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.EventTopics;
+import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.geofence.GeofenceCollection;
+import io.hereabouts.tracker.geofence.MovingGeofences;
+import io.hereabouts.tracker.message.Outcome;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.rules.ResolvedRules;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,29 +26,6 @@ import java.util.stream.Stream;
 
 /** The metrics of a tracker process. Thread-safe. */
 final class TrackerMetrics {
-
-    /** The result of processing one record of the Kafka topic {@code publications}, which is the tag of a counter. */
-    enum Outcome {
-        APPLIED,
-        /**
-         * The publication was applied, but its fix was ignored because the entity has a newer one, or because the same
-         * time has already been replayed.
-         */
-        LATE,
-        /** The publication is marked as replayed, and was applied without affecting timers or live data. */
-        REPLAYED,
-        /** The publication names no entity, so there is no state that it could change. */
-        NO_ENTITY,
-        /**
-         * The record was ignored, for example because it is a rerouted copy, an event or a test message, or because it
-         * has a geofence.
-         */
-        SKIPPED,
-        FORGOTTEN,
-        /** The publication was ignored, because it is about a new entity that the {@link EntityQuota} refuses. */
-        OVER_LIMIT,
-        DEAD_LETTER
-    }
 
     private final MeterRegistry registry;
     private final Map<Outcome, Counter> publications = new EnumMap<>(Outcome.class);
@@ -98,8 +81,9 @@ final class TrackerMetrics {
      */
     void collections(Supplier<ResolvedRules> rules, Predicate<String> isStale) {
         register(geofences, rules.get(), name -> {
-            GeofenceCollection collection = rules.get().collections().get(name);
-            MovingGeofences moving = rules.get().moving().collection(name);
+            GeofenceCollection collection =
+                    rules.get().geofences().collections().get(name);
+            MovingGeofences moving = rules.get().geofences().moving().collection(name);
             return collection != null ? collection.size() : moving != null ? moving.size() : 0;
         });
         register(stale, rules.get(), name -> isStale.test(name) ? 1 : 0);
@@ -116,7 +100,7 @@ final class TrackerMetrics {
     }
 
     private static void register(MultiGauge gauge, ResolvedRules rules, ToIntFunction<String> value) {
-        gauge.register(rules.document().collections().stream()
+        gauge.register(rules.geofences().document().collections().stream()
                 .<MultiGauge.Row<?>>map(rule ->
                         MultiGauge.Row.of(Tags.of("collection", rule.name()), () -> value.applyAsInt(rule.name())))
                 .toList());

@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.store.SharedRocksDbMemory;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;

@@ -25,6 +25,13 @@ import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.docs.AsyncApi;
+import io.hereabouts.tracker.entity.EntityQuota;
+import io.hereabouts.tracker.geofence.MovingEntities;
+import io.hereabouts.tracker.rules.RuleResolver;
+import io.hereabouts.tracker.store.SharedRocksDbMemory;
+import io.hereabouts.tracker.time.ClockSetBack;
+import io.hereabouts.tracker.time.TimerClock;
+import io.hereabouts.tracker.time.Uptime;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -58,21 +65,22 @@ import org.apache.kafka.streams.test.TestRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tracker's topology on an in-memory world model, with a clock that the test advances. */
-final class TrackerDriver implements TimerClock, AutoCloseable {
+public final class TrackerDriver implements TimerClock, AutoCloseable {
 
-    static final Instant START = Instant.parse("2026-05-04T10:00:00Z");
-    static final Duration RETENTION = Duration.ofDays(30);
-    static final int MAX_ENTITIES = 2_000;
+    public static final Instant START = Instant.parse("2026-05-04T10:00:00Z");
+    public static final Duration RETENTION = Duration.ofDays(30);
+    public static final int MAX_ENTITIES = 2_000;
     static final int MAX_GEOFENCES = 100_000;
 
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
-    final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-    final RuleResolver resolver = new RuleResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
-    final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    public final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+    public final RuleResolver resolver = new RuleResolver(world, this::loadPositions, MAX_GEOFENCES, rules -> false);
+    public final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
 
-    MovingEntities.Limits movingLimits = new MovingEntities.Limits(20_000, 100_000, /* timeout= */ Duration.ZERO);
-    boolean canReadPositions = true;
+    public MovingEntities.Limits movingLimits =
+            new MovingEntities.Limits(20_000, 100_000, /* timeout= */ Duration.ZERO);
+    public boolean canReadPositions = true;
 
     private final Path directory;
     private final Map<String, EntityState> states = new HashMap<>();
@@ -85,7 +93,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     private Uptime latest = Uptime.NONE.plus(0, now);
     private long processedUntil = now;
 
-    TrackerDriver(Path directory) throws Exception {
+    public TrackerDriver(Path directory) throws Exception {
         this.directory = directory;
         resolver.update(document, Duration.ZERO);
         this.driver = open(Map.of());
@@ -139,7 +147,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Starts a new task on a copy of the state store, as another tracker does after a failover. */
-    void failOver() throws Exception {
+    public void failOver() throws Exception {
         Map<String, byte[]> stored = new HashMap<>();
         try (var all =
                 driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE).all()) {
@@ -149,7 +157,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Starts a new task whose state store has exactly these records. */
-    void restartWith(Map<String, byte[]> stored) throws Exception {
+    public void restartWith(Map<String, byte[]> stored) throws Exception {
         driver.close();
         driver = open(stored);
     }
@@ -167,7 +175,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     private void readPositions() {
-        MovingEntities moving = resolver.rules().moving();
+        MovingEntities moving = resolver.rules().geofences().moving();
         if (canReadPositions && !moving.collections().isEmpty()) {
             publications.subList(positionsRead, publications.size()).forEach(record -> applyPosition(moving, record));
             positionsRead = publications.size();
@@ -176,29 +184,29 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Lets the following publications wait in Kafka until {@link #processBacklog}. */
-    void beginBacklog() {
+    public void beginBacklog() {
         backlogStart = publications.size();
     }
 
     /** Processes the waiting publications as the tasks of several partitions can: one partition after the other. */
-    void processBacklog(int partitions) {
+    public void processBacklog(int partitions) {
         publications.subList(backlogStart, publications.size()).stream()
                 .sorted(Comparator.comparingInt(record -> Partitions.partitionOf(record.key(), partitions)))
                 .forEach(this::process);
         backlogStart = -1;
     }
 
-    void useRules(String yaml) throws Exception {
+    public void useRules(String yaml) throws Exception {
         document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
         resolver.update(document, Duration.ZERO);
     }
 
-    void useNoRules() throws Exception {
+    public void useNoRules() throws Exception {
         document = RuleSet.NONE;
         resolver.update(document, Duration.ZERO);
     }
 
-    static PhysicalEntity site(String id, String wkt, Map<String, String> properties) {
+    public static PhysicalEntity site(String id, String wkt, Map<String, String> properties) {
         return new PhysicalEntity(
                 EntityId.of(id),
                 GeometryCodec.readWkt(wkt),
@@ -206,27 +214,27 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
                 new EntityProperties(properties));
     }
 
-    void change(ChangeSet changes) throws Exception {
+    public void change(ChangeSet changes) throws Exception {
         world.apply(changes);
         resolver.update(document, Duration.ZERO);
     }
 
-    void addSite(String id, String wkt) throws Exception {
+    public void addSite(String id, String wkt) throws Exception {
         change(ChangeSet.upsert(List.of(site(id, wkt, Map.of("tier", "gold", "name", "Depot")))));
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
     /** Advances the time while edges run and the tracker has no backlog. */
-    void pass(Duration time) {
+    public void pass(Duration time) {
         processedUntil = now + time.toMillis();
         passWithBacklog(time);
     }
 
     /** Advances the time while edges run, but the tracker does not read their publications. */
-    void passWithBacklog(Duration time) {
+    public void passWithBacklog(Duration time) {
         if (ClockSetBack.isBetween(latest.until(), now)) {
             latest = latest.setBackTo(now);
         }
@@ -235,19 +243,19 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Advances the time since the last heartbeat of an edge. */
-    void passWithoutHeartbeat(Duration time) {
+    public void passWithoutHeartbeat(Duration time) {
         now += time.toMillis();
         readPositions();
         driver.advanceWallClockTime(time);
     }
 
     /** Sets Kafka's clock back. The timers learn of it only when time passes with heartbeats. */
-    void setClockBack(Duration step) {
+    public void setClockBack(Duration step) {
         now -= step.toMillis();
     }
 
     /** Advances the time while no edge runs. */
-    void passWithoutEdges(Duration time) {
+    public void passWithoutEdges(Duration time) {
         passWithoutHeartbeat(time);
         latest = latest.plus(now, now);
     }
@@ -263,7 +271,7 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Returns a publication that an edge has received just now. */
-    Publication.Builder message(String topic, String payload) {
+    public Publication.Builder message(String topic, String payload) {
         return Publication.newBuilder()
                 .setTopic(topic)
                 .setPublicationId("0".repeat(32))
@@ -276,23 +284,23 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
                 .setPayload(UTF_8.encode(payload));
     }
 
-    Publication.Builder fix(double lon, double lat) {
+    public Publication.Builder fix(double lon, double lat) {
         return message("fleet/gps", "{}").setLocation(new LonLat(lon, lat, 0f, false, null));
     }
 
     /** Returns a fix that a replay has written to Kafka, with its event time in milliseconds since 1970. */
-    Publication.Builder replayed(double lon, double lat, long time) {
+    public Publication.Builder replayed(double lon, double lat, long time) {
         return fix(lon, lat)
                 .setEdge("")
                 .setEventTime(time)
                 .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
     }
 
-    void publish(String key, Publication.Builder publication, Header... headers) {
+    public void publish(String key, Publication.Builder publication, Header... headers) {
         write(key, Framing.encode(publication.build()), headers);
     }
 
-    void write(@Nullable String key, byte @Nullable [] value, Header... headers) {
+    public void write(@Nullable String key, byte @Nullable [] value, Header... headers) {
         ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(
                 TOPICS.publications(),
                 0,
@@ -323,14 +331,14 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Returns the events since the previous call. */
-    List<Publication> events() throws Exception {
+    public List<Publication> events() throws Exception {
         return eventRecords().stream()
                 .filter(event -> TrackerTopics.isEvent(event.getTopic()))
                 .toList();
     }
 
     /** Like {@link #events}, but includes the records that are meant only for the recorder. */
-    List<Publication> eventRecords() throws Exception {
+    public List<Publication> eventRecords() throws Exception {
         List<Publication> events = new ArrayList<>();
         for (TestRecord<String, byte[]> record : read(TOPICS.events())) {
             Publication event = Framing.decode(record.value(), Publication.class);
@@ -343,19 +351,19 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Returns the topic names of the events since the previous call, without {@code $hereabouts/events/}. */
-    List<String> eventTopics() throws Exception {
+    public List<String> eventTopics() throws Exception {
         return events().stream()
                 .map(event -> event.getTopic().replace("$hereabouts/events/", ""))
                 .toList();
     }
 
-    static JsonNode payload(Publication event) throws Exception {
+    public static JsonNode payload(Publication event) throws Exception {
         return new ObjectMapper()
                 .readTree(UTF_8.decode(event.getPayload().duplicate()).toString());
     }
 
     /** Applies the new records of the Kafka topic {@code state} to {@link #states}, and returns their number. */
-    int readStateRecords() throws Exception {
+    public int readStateRecords() throws Exception {
         List<TestRecord<String, byte[]>> records = read(TOPICS.state());
         for (TestRecord<String, byte[]> record : records) {
             if (record.value() == null) {
@@ -368,13 +376,13 @@ final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     /** Advances the time by a second, and returns the latest value of each key in the Kafka topic {@code state}. */
-    Map<String, EntityState> states() throws Exception {
+    public Map<String, EntityState> states() throws Exception {
         pass(Duration.ofSeconds(1));
         readStateRecords();
         return states;
     }
 
-    List<String> deadLetterReasons() {
+    public List<String> deadLetterReasons() {
         return read(TOPICS.deadLetters()).stream()
                 .map(record -> new String(record.headers().lastHeader("reason").value(), UTF_8))
                 .toList();

@@ -1,0 +1,179 @@
+package io.hereabouts.tracker.alarm;
+
+import io.hereabouts.rules.EventTopics;
+import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.OpenAlarm;
+import io.hereabouts.schemas.avro.PendingAlarm;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.TrackerEvent;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when one rule raises and clears its alarms for one entity, and emits their events. A rule with a collection
+ * has a separate alarm for each geofence. An alarm is <em>pending</em> while its condition has held for less than the
+ * rule's {@code for}, and <em>open</em> while it is pending or raised. Its events alternate between {@code raised} and
+ * {@code cleared}.
+ *
+ * <p>An instance is a working copy for one message, timer check or change. Times are epoch milliseconds. Not
+ * thread-safe.
+ */
+final class OpenAlarms {
+
+    /** The collection and the geofence of an alarm whose rule has no collection. */
+    static final String NONE = "";
+
+    /**
+     * What the events have in common.
+     *
+     * @param time the event time of the message or the change
+     * @param fix the location of the entity; null if it is unknown
+     * @param events receives the events
+     */
+    record Occasion(String entity, long time, @Nullable StateFix fix, boolean isReplayed, List<TrackerEvent> events) {}
+
+    private final String rule;
+    private final Occasion occasion;
+    private final Map<String, OpenAlarm> byGeofence = new LinkedHashMap<>();
+    private boolean changed;
+
+    OpenAlarms(String rule, List<OpenAlarm> stored, Occasion occasion) {
+        this.rule = rule;
+        this.occasion = occasion;
+        for (OpenAlarm alarm : stored) {
+            byGeofence.put(alarm.getGeofence(), alarm);
+        }
+    }
+
+    /**
+     * Tests a message, and opens, raises or clears one alarm.
+     *
+     * @param visit the visit to the geofence of that alarm; null if the rule has no collection
+     * @param geofence all properties of that geofence
+     * @param mayRaise false if the message can only end the alarm
+     * @return false if the condition has failed, so that nothing has changed
+     */
+    boolean test(
+            Alarm alarm,
+            MessageContent message,
+            @Nullable CollectionVisit visit,
+            Map<String, String> geofence,
+            boolean mayRaise) {
+        OpenAlarm open = byGeofence.get(visit == null ? NONE : visit.getGeofence());
+        boolean isRaised = open != null && open.getPending() == null;
+        Verdict verdict = alarm.test(message.input(), geofence, isRaised);
+        if (verdict == Verdict.FALSE && open != null) {
+            close(open, null, message);
+        } else if (verdict == Verdict.TRUE && !isRaised && mayRaise) {
+            hold(alarm.rule(), open == null ? open(alarm.rule(), message, visit) : open, message);
+        }
+        return verdict != Verdict.FAILED;
+    }
+
+    private OpenAlarm open(AlarmRule definition, MessageContent message, @Nullable CollectionVisit visit) {
+        return new OpenAlarm(
+                Objects.requireNonNullElse(definition.collection(), NONE),
+                visit == null ? NONE : visit.getGeofence(),
+                visit == null ? Map.of() : visit.getProperties(),
+                message.report().topic(),
+                occasion.time,
+                null);
+    }
+
+    /** Applies a message that satisfies {@code raise} to an alarm that is new or pending. */
+    private void hold(AlarmRule definition, OpenAlarm open, MessageContent message) {
+        long millis = Math.max(0, occasion.time - open.getSince());
+        if (millis >= definition.forMillis()) {
+            message.addPayloadTo(raise(open, occasion.time));
+        } else if (open.getPending() == null || millis > open.getPending().getMillis()) {
+            // A duplicate adds no time, so it leaves the timer running.
+            PendingAlarm pending = new PendingAlarm(
+                    definition.raise().hashCode(),
+                    millis,
+                    message.report().appendedAt(),
+                    occasion.isReplayed ? null : message.payloadToStore());
+            put(open, open.getSince(), pending);
+        }
+    }
+
+    /**
+     * Raises a pending alarm whose timer has elapsed. The time of the event is extrapolated from the device's own
+     * clock, so an outage delays the event, but does not change its time.
+     */
+    void raiseByTimer(AlarmRule definition, OpenAlarm open) {
+        PendingAlarm pending = open.getPending();
+        TrackerEvent event = raise(open, open.getSince() + Math.max(definition.forMillis(), pending.getMillis()));
+        ByteBuffer payload = pending.getPayload();
+        if (payload != null) {
+            MessageContent.addPayloadTo(event, payload);
+        }
+    }
+
+    private TrackerEvent raise(OpenAlarm open, long time) {
+        TrackerEvent event = emit(EventTopics.RAISED, open, time);
+        put(open, event.time(), null);
+        return event;
+    }
+
+    /**
+     * Removes an open alarm, and emits {@code cleared} if it was raised.
+     *
+     * @param reason why the alarm ends; null if a condition has cleared it
+     * @param message the message whose payload the event gets; null if there is none
+     */
+    void close(OpenAlarm open, @Nullable String reason, @Nullable MessageContent message) {
+        byGeofence.remove(open.getGeofence());
+        changed = true;
+        if (open.getPending() == null) {
+            TrackerEvent event = emit(EventTopics.CLEARED, open, occasion.time);
+            if (reason != null) {
+                event.payload().put(TrackerEvent.REASON, reason);
+            }
+            if (message != null) {
+                message.addPayloadTo(event);
+            }
+        }
+    }
+
+    private void put(OpenAlarm open, long since, @Nullable PendingAlarm pending) {
+        byGeofence.put(
+                open.getGeofence(),
+                new OpenAlarm(
+                        open.getCollection(),
+                        open.getGeofence(),
+                        open.getProperties(),
+                        open.getTopic(),
+                        since,
+                        pending));
+        changed = true;
+    }
+
+    private TrackerEvent emit(String name, OpenAlarm open, long time) {
+        TrackerEvent event =
+                TrackerEvent.ofAlarm(name, occasion.entity, rule, open, Math.max(time, open.getSince()), occasion.fix);
+        if (occasion.isReplayed) {
+            event.payload().put(TrackerEvent.REPLAYED, true);
+        }
+        occasion.events.add(event);
+        return event;
+    }
+
+    long time() {
+        return occasion.time;
+    }
+
+    boolean hasChanged() {
+        return changed;
+    }
+
+    List<OpenAlarm> toRecords() {
+        return byGeofence.isEmpty() ? List.of() : List.copyOf(byGeofence.values());
+    }
+}

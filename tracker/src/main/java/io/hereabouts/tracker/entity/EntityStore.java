@@ -1,0 +1,274 @@
+package io.hereabouts.tracker.entity;
+
+import io.hereabouts.schemas.avro.CollectionTrack;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.TrackedEntityBytes;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.message.ForgetRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the state of entities in the Kafka Streams state store of one task. It encodes the states, caches
+ * the recently written ones, counts the entities for the {@link EntityQuota}, and carries out {@link ForgetRequest}s.
+ * The owner must call {@link #flush} before each commit. Confined to the task's stream thread.
+ */
+public final class EntityStore implements AutoCloseable {
+
+    /**
+     * The maximum size of the encoded state of one entity. Kafka's default limit for a record is 1 MiB, and a larger
+     * record would stop the task.
+     */
+    public static final int MAX_RECORD_BYTES = 900_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
+    private static final int PAGE_ENTITIES = 500;
+    private static final int PAGE_BYTES = 4 << 20;
+
+    /**
+     * The pages of forgotten entities that may be deleted to admit new entities, between two calls of
+     * {@link #continueForgetting}. More pages could make a transaction time out.
+     */
+    private static final int MAX_EARLY_PAGES = 20;
+
+    /** The lower bound of all entity ids, which excludes the keys of {@link ForgetRequest}s. */
+    private static final String FIRST_ID = " ";
+
+    private final KeyValueStore<String, byte[]> store;
+    private final EntityCache cache;
+    private final EntityQuota quota;
+    private final BiConsumer<String, @Nullable TrackedEntity> onDelete;
+    private final Map<String, Long> entitiesByOwner = new HashMap<>();
+
+    /** The incomplete requests to forget entities, each with the id at which it continues. */
+    private final Map<ForgetRequest, String> forgetting = new LinkedHashMap<>();
+
+    private int earlyPages;
+
+    /**
+     * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
+     *
+     * @param cacheBytes the maximum heap in bytes for the cache of decoded entities
+     * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with the state
+     *     whose visits must be ended in the history, if there is one
+     */
+    public EntityStore(
+            KeyValueStore<String, byte[]> store,
+            EntityQuota quota,
+            long cacheBytes,
+            BiConsumer<String, @Nullable TrackedEntity> onDelete) {
+        this.store = store;
+        this.cache = new EntityCache(cacheBytes, store::putAll);
+        this.quota = quota;
+        this.onDelete = onDelete;
+        quota.addTasks(1);
+        try (KeyValueIterator<String, byte[]> all = store.all()) {
+            all.forEachRemaining(entry -> {
+                if (entry.key.startsWith(ForgetRequest.KEY_PREFIX)) {
+                    ForgetRequest request = ForgetRequest.ofStored(entry.key, entry.value);
+                    forgetting.put(request, request.prefix());
+                } else {
+                    count(ownerOf(entry.value), entry.key, 1);
+                }
+            });
+        }
+    }
+
+    /** Returns the state of an entity; null if there is none. The caller must not change the result. */
+    public @Nullable TrackedEntity get(String entity) {
+        TrackedEntity cached = cache.get(entity);
+        if (cached != null) {
+            return unlessForgotten(entity, cached);
+        }
+        byte[] bytes = store.get(entity);
+        return bytes == null ? null : decode(entity, bytes);
+    }
+
+    private @Nullable TrackedEntity decode(String entity, byte[] bytes) {
+        try {
+            return unlessForgotten(entity, Framing.decode(bytes, TrackedEntity.class));
+        } catch (UndecodableException e) {
+            LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
+            delete(entity, null);
+            return null;
+        }
+    }
+
+    /** Returns the state, unless an incomplete {@link ForgetRequest} covers it. In that case the entity is deleted. */
+    private @Nullable TrackedEntity unlessForgotten(String entity, TrackedEntity state) {
+        for (ForgetRequest request : forgetting.keySet()) {
+            if (request.covers(entity, state)) {
+                boolean isErased = forgetting.keySet().stream()
+                        .anyMatch(each -> each.erasesHistory() && each.covers(entity, state));
+                delete(entity, isErased ? null : state);
+                return null;
+            }
+        }
+        return state;
+    }
+
+    /**
+     * Returns whether the quota allows a new entity. Entities that are forgotten but not yet deleted make room for it.
+     */
+    public boolean admits(String owner, boolean isReplayed) {
+        while (!forgetting.isEmpty() && earlyPages < MAX_EARLY_PAGES && !quota.admits(owner, isReplayed)) {
+            earlyPages++;
+            forgetPage(forgetting.keySet().iterator().next());
+        }
+        return quota.admits(owner, isReplayed);
+    }
+
+    /**
+     * Stores the state of an entity.
+     *
+     * @return false if the state was not stored, because it exceeds {@link #MAX_RECORD_BYTES}
+     */
+    public boolean put(String entity, TrackedEntity state, boolean isNew) {
+        byte[] bytes = Framing.encode(state);
+        // The record for the Kafka topic "state" is larger than the stored record, because it repeats the name of the
+        // collection for each visit, and the name of the rule for each alarm. That record must fit too.
+        long repeated = EntityAlarms.repeatedBytes(state.getAlarmTracks());
+        for (CollectionTrack track : EntityTrack.shownTracks(state)) {
+            repeated += (long) track.getVisits().size() * Utils.utf8Length(track.getCollection());
+        }
+        if (bytes.length + repeated > MAX_RECORD_BYTES) {
+            return false;
+        }
+        cache.put(entity, state, bytes);
+        if (isNew) {
+            count(state.getOwner(), entity, 1);
+        }
+        return true;
+    }
+
+    /** Writes the cached changes to the state store, and thereby to its changelog. */
+    public void flush() {
+        cache.flush();
+    }
+
+    /**
+     * Deletes the state of an entity.
+     *
+     * @param last that state; null if it is unknown, or if the entity's history is erased
+     */
+    public void delete(String entity, @Nullable TrackedEntity last) {
+        cache.evict(entity);
+        byte[] deleted = store.delete(entity);
+        if (deleted != null) {
+            count(ownerOf(deleted), entity, -1);
+        }
+        onDelete.accept(entity, last);
+    }
+
+    private static String ownerOf(byte[] state) {
+        try {
+            return TrackedEntityBytes.owner(state);
+        } catch (UndecodableException e) {
+            return EntityQuota.NO_OWNER;
+        }
+    }
+
+    private void count(String owner, String entity, long change) {
+        entitiesByOwner.merge(owner, change, (before, added) -> before + added == 0 ? null : before + added);
+        quota.add(owner, change, entity);
+    }
+
+    /**
+     * Forgets the entities that a request covers: from now on, no method returns them. The first page of them is
+     * deleted at once, and the others by {@link #continueForgetting}.
+     */
+    public void forget(ForgetRequest request) {
+        store.put(request.key(), request.value());
+        forgetting.put(request, request.prefix());
+        forgetPage(request);
+    }
+
+    /**
+     * Deletes forgotten entities until none is left or the deadline has passed.
+     *
+     * @param deadline a value of {@link System#nanoTime}
+     */
+    public void continueForgetting(long deadline) {
+        earlyPages = 0;
+        while (!forgetting.isEmpty()) {
+            forgetPage(forgetting.keySet().iterator().next());
+            if (System.nanoTime() - deadline > 0) {
+                return;
+            }
+        }
+    }
+
+    /** Returns whether a request to forget entities is incomplete. */
+    public boolean isForgetting() {
+        return !forgetting.isEmpty();
+    }
+
+    private void forgetPage(ForgetRequest request) {
+        // The scan deletes each forgotten entity that it reads.
+        String next = scan(Objects.requireNonNull(forgetting.get(request)), request.prefix(), (entity, state) -> {});
+        if (next == null) {
+            forgetting.remove(request);
+            store.delete(request.key());
+        } else {
+            forgetting.put(request, next);
+        }
+    }
+
+    /**
+     * Passes the next page of entities to a visitor, in the order of their ids. A page ends after 500 entities or
+     * 4 MiB. The visitor may update or delete the entity that it is given.
+     *
+     * @param from the first id to visit, or an empty string for the first page
+     * @return the id with which the next page begins; null after the last page
+     */
+    public @Nullable String scan(String from, BiConsumer<String, TrackedEntity> visitor) {
+        return scan(from, "", visitor);
+    }
+
+    private @Nullable String scan(String from, String prefix, BiConsumer<String, TrackedEntity> visitor) {
+        cache.flush();
+        // The page is read first, because an open iterator can return outdated values after the store has changed.
+        List<KeyValue<String, byte[]>> page = new ArrayList<>();
+        String next = null;
+        int bytes = 0;
+        try (KeyValueIterator<String, byte[]> rest =
+                store.range(from.compareTo(FIRST_ID) < 0 ? FIRST_ID : from, null)) {
+            while (next == null && rest.hasNext() && rest.peekNextKey().startsWith(prefix)) {
+                if (page.size() < PAGE_ENTITIES && bytes < PAGE_BYTES) {
+                    KeyValue<String, byte[]> entry = rest.next();
+                    page.add(entry);
+                    bytes += entry.value.length;
+                } else {
+                    next = rest.peekNextKey();
+                }
+            }
+        }
+        for (KeyValue<String, byte[]> entry : page) {
+            TrackedEntity state = decode(entry.key, entry.value);
+            if (state != null) {
+                visitor.accept(entry.key, state);
+            }
+        }
+        return next;
+    }
+
+    @Override
+    public void close() {
+        entitiesByOwner.forEach((owner, entities) -> quota.add(owner, -entities, ""));
+        quota.addTasks(-1);
+    }
+}

@@ -1,0 +1,52 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.CollectionRule;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for geofence collections, with their geofences. Immutable, except for the positions in {@code moving}.
+ *
+ * @param collections the collections with fixed geofences by name. A collection is missing until it has been resolved.
+ */
+public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> collections, MovingEntities moving) {
+
+    /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */
+    public boolean definesCollection(String name) {
+        return collectionRule(name) != null;
+    }
+
+    public @Nullable CollectionRule collectionRule(String name) {
+        for (CollectionRule rule : document.collections()) {
+            if (rule.name().equals(name)) {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the properties of a geofence for the conditions of alarms; null if there is no such geofence. */
+    public @Nullable Map<String, String> propertiesOf(String collection, String geofence) {
+        GeofenceCollection fixed = collections.get(collection);
+        if (fixed != null) {
+            GeofenceCollection.Member member = fixed.member(geofence);
+            return member == null ? null : member.allProperties();
+        }
+        MovingGeofences moved = moving.collection(collection);
+        return moved == null || moved.isRemoved(geofence) ? null : Map.of();
+    }
+
+    /**
+     * Returns whether any rules are stored. Without them, the tracker keeps the stored visits and timers, because an
+     * upgrade or a lost Kafka topic must not cause an event for every parked vehicle.
+     */
+    public boolean areStored() {
+        return !document.equals(RuleSet.NONE);
+    }
+
+    /** Returns whether a collection was removed from the rules, so that the visits to its geofences must end. */
+    boolean hasRemoved(String collection) {
+        return areStored() && !definesCollection(collection);
+    }
+}

@@ -1,0 +1,228 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.PackedFenceIndex;
+import io.hereabouts.model.geometry.NearBoxes;
+import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.Distance;
+import io.hereabouts.tracker.geofence.Trail.Position;
+import io.hereabouts.tracker.time.ClockSetBack;
+import io.hereabouts.tracker.time.Uptime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The geofences of one collection that follow {@link MovingEntities}: a {@link Trail} for each entity, and spatial
+ * indexes of the circles around its positions. An index is immutable, and covers a few seconds. The first task that
+ * needs it builds it, which takes about a millisecond for 1,000 geofences.
+ *
+ * <p>Times are Kafka's append times in epoch milliseconds. Only one thread may call {@link #move}, {@link #forget} and
+ * {@link #trim}; the other methods are thread-safe.
+ */
+public final class MovingGeofences {
+
+    /** The time that an index covers during a backlog. */
+    private static final long BACKLOG_SPAN = 10_000;
+
+    /** The time for which an index serves later fixes, although it lacks the positions that were read meanwhile. */
+    private static final long REUSE = 1_000;
+
+    /** The number of geofences up to which an index is so cheap that it is built again for each new position. */
+    private static final int FEW = 500;
+
+    /** The indexes that are kept, because the tasks can be at different times. */
+    private static final int MAX_INDEXES = 64;
+
+    private static final int MAX_INDEXED_GEOFENCES = 1_000_000;
+
+    /**
+     * An index for the fixes from one time until another.
+     *
+     * @param completeUntil the time after which positions may be missing
+     * @param moves the number of positions that had been read
+     */
+    private record Index(long from, long until, long completeUntil, long moves, PackedFenceIndex<Trail> trails) {}
+
+    /** A warning about omitted events, and how far the positions were complete when it last applied. */
+    private record Omission(String reason, long time) {}
+
+    private final CollectionRule rule;
+    private final EntityPattern pattern;
+    private final double metres;
+    private final MovingEntities entities;
+    private final Map<String, Trail> trails = new ConcurrentHashMap<>();
+    private final AtomicLong moves = new AtomicLong();
+
+    /** The indexes, the newest first. */
+    private volatile List<Index> indexes = List.of();
+
+    private volatile @Nullable Omission omission;
+
+    public MovingGeofences(CollectionRule rule, EntityPattern pattern, MovingEntities entities) {
+        this.rule = rule;
+        this.pattern = pattern;
+        this.metres = ((Distance.Fixed) rule.distance()).meters();
+        this.entities = entities;
+    }
+
+    public CollectionRule rule() {
+        return rule;
+    }
+
+    public int size() {
+        return trails.size();
+    }
+
+    boolean includes(String entity) {
+        return pattern.matches(entity);
+    }
+
+    /** Returns the positions of a geofence; null if the entity has none, or is no such geofence. */
+    @Nullable
+    Trail trailOf(String entity) {
+        return trails.get(entity);
+    }
+
+    /** Returns whether an entity is no geofence of this collection any more, or has been forgotten. */
+    boolean isRemoved(String entity) {
+        Trail trail = trails.get(entity);
+        return trail == null ? !includes(entity) : trail.last().isForgotten();
+    }
+
+    Circle circleAround(Position position) {
+        return new Circle(position.location(), metres);
+    }
+
+    /** Moves or adds the geofence of an entity, unless its fix is late. Returns whether there is one more position. */
+    boolean move(Fix fix, long appendedAt) {
+        Trail trail = trails.get(fix.thing());
+        if (trail != null && ClockSetBack.isBetween(trail.last().since(), appendedAt)) {
+            trails.remove(fix.thing());
+            trail = null;
+        }
+        Position before = trail == null ? null : trail.last();
+        LastFix last = before == null ? LastFix.NONE : new LastFix(before.lon(), before.lat(), before.time());
+        if (last.isNewerThan(fix)) {
+            return false;
+        }
+        if (trail == null && entities.size() >= entities.limits().geofences()) {
+            omit("entities, because all collections together can have "
+                    + entities.limits().geofences() + " moving geofences");
+            return false;
+        }
+        LastFix next = last.advance(fix);
+        Position position = new Position(next.lon(), next.lat(), next.time(), appendedAt);
+        boolean isAdded =
+                trail == null ? trails.put(fix.thing(), new Trail(fix.thing(), position)) == null : trail.add(position);
+        moves.incrementAndGet();
+        return isAdded;
+    }
+
+    /** Ends the geofence of one entity. */
+    public void forget(String entity, long appendedAt) {
+        Trail trail = trails.get(entity);
+        if (trail != null && !trail.last().isForgotten()) {
+            var unused = trail.add(Position.forgotten(appendedAt));
+        }
+    }
+
+    /** Ends the geofences of all entities whose ids pass a test. */
+    public void forget(Predicate<String> test, long appendedAt) {
+        trails.keySet().stream().filter(test).forEach(entity -> forget(entity, appendedAt));
+    }
+
+    /** Removes what matters only before the horizon, and returns the number of remaining positions. */
+    long trim(long horizon, Uptime uptime) {
+        trails.values().removeIf(trail -> entities.staleAt(trail.last(), uptime) < horizon);
+        synchronized (this) {
+            indexes = indexes.stream().filter(index -> index.until >= horizon).toList();
+        }
+        return trails.values().stream().mapToLong(trail -> trail.trim(horizon)).sum();
+    }
+
+    /** Returns an index of the geofences at a time for which {@link MovingEntities#awaitPositions} has succeeded. */
+    public PackedFenceIndex<Trail> indexAt(long time) {
+        Index index = find(time);
+        return (index == null ? build(time) : index).trails;
+    }
+
+    private @Nullable Index find(long time) {
+        for (Index index : indexes) {
+            if (index.from <= time
+                    && time <= index.until
+                    && (time <= index.completeUntil || size() > FEW || index.moves == moves.get())) {
+                return index;
+            }
+        }
+        return null;
+    }
+
+    private synchronized Index build(long time) {
+        Index found = find(time);
+        if (found != null) {
+            return found;
+        }
+        long complete = entities.completeUntil();
+        long from = time - REUSE;
+        long until = Math.max(time + REUSE, Math.min(time + BACKLOG_SPAN, complete));
+        Index index = new Index(
+                from,
+                until,
+                complete,
+                moves.get(),
+                new PackedFenceIndex<>(trails.values(), trail -> boxes(trail, from, until)));
+        indexes = Stream.concat(Stream.of(index), indexes.stream())
+                .limit(Math.min(MAX_INDEXES, MAX_INDEXED_GEOFENCES / Math.max(1, entities.size())))
+                .toList();
+        return index;
+    }
+
+    /** Returns boxes that cover a geofence for a span of time. Consecutive boxes that overlap are merged. */
+    private List<Envelope> boxes(Trail trail, long from, long until) {
+        List<Envelope> boxes = new ArrayList<>(2);
+        for (Position position : trail.during(from, until)) {
+            if (!entities.isRecent(position, from)) {
+                continue;
+            }
+            Envelope center = new Envelope(position.lon(), position.lon(), position.lat(), position.lat());
+            for (Envelope box : NearBoxes.around(center, metres)) {
+                if (!boxes.isEmpty() && boxes.get(boxes.size() - 1).intersects(box)) {
+                    boxes.get(boxes.size() - 1).expandToInclude(box);
+                } else {
+                    boxes.add(box);
+                }
+            }
+        }
+        return boxes;
+    }
+
+    /**
+     * Notes that a limit was reached, which {@link #warning} then reports for the maximum age of a position.
+     *
+     * @param reason what is omitted and why, to follow the word "omits"
+     */
+    void omit(String reason) {
+        omission = new Omission(reason, entities.completeUntil());
+    }
+
+    /** Returns what the author of the rule should know, to follow the collection's name; empty if there is nothing. */
+    public String warning() {
+        Omission last = omission;
+        if (last != null && last.time + entities.maxAge() >= entities.completeUntil()) {
+            return "omits " + last.reason;
+        }
+        return moves.get() > 0
+                ? ""
+                : "has no geofences yet: no entity that matches '" + pattern + "' has a recent live location";
+    }
+}

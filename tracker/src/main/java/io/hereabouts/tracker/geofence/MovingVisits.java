@@ -1,0 +1,302 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.event.EventRule;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.PackedFenceIndex;
+import io.hereabouts.schemas.avro.CollectionTrack;
+import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
+import io.hereabouts.tracker.geofence.Trail.Position;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.time.Uptime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates the visits of one entity to the {@link MovingGeofences} of one collection. It freezes the few geofences that
+ * matter into a {@link GeofenceCollection}, and leaves the decisions to {@link GeofenceVisits}, so the rules are those
+ * of fixed geofences. There are two differences:
+ *
+ * <ul>
+ *   <li>A geofence that moves causes no event by itself. Only a fix of the entity begins a visit.
+ *   <li>A visit whose geofence has no recent position rests, until that position is renewed or a timer ends the visit.
+ * </ul>
+ *
+ * <p>A fix or a timer uses the positions as of its own time. An instance serves one call. Times are epoch milliseconds.
+ */
+final class MovingVisits {
+
+    /**
+     * The maximum number of geofences that one fix can be in or cross. Without it, the events and the stored visits
+     * would grow with the square of a crowd.
+     */
+    static final int MAX_VISITS = 100;
+
+    /** The {@link WorkBudget} for finding the geofences of one fix, which suffices for about 10,000 candidates. */
+    private static final long SEARCH_STEPS = 300_000;
+
+    private static final long STEPS_PER_CANDIDATE = 20;
+
+    private static final String CROWDED = "events, because one fix can be in or cross only " + MAX_VISITS
+            + " of its geofences, and be tested against about 10,000; reduce 'distance'";
+
+    private final MovingEntities entities;
+    private final MovingGeofences geofences;
+    private final GeofenceVisits visits;
+
+    /** The positions that this call uses, by entity id. */
+    private final Map<String, Position> frozen = new HashMap<>();
+
+    private MovingVisits(MovingEntities entities, MovingGeofences geofences, GeofenceVisits visits) {
+        this.entities = entities;
+        this.geofences = geofences;
+        this.visits = visits;
+    }
+
+    /** Returns the rules for a collection; null unless it has moving geofences. */
+    static @Nullable MovingVisits of(MovingEntities entities, String collection, GeofenceVisits visits) {
+        MovingGeofences geofences = entities.collection(collection);
+        return geofences == null ? null : new MovingVisits(entities, geofences, visits);
+    }
+
+    /**
+     * Returns whether the collection tests the entity's newest fix. A fix that is replayed, or is too old to be a
+     * position itself, says nothing about who is near now.
+     *
+     * @param latest the stored form of the fix
+     */
+    boolean takesPart(Fix fix, String topic, long appendedAt, StateFix latest) {
+        if (!fix.isLive()
+                || latest.getTime() + entities.maxAge() < appendedAt
+                || !geofences.rule().topic().matches(topic)) {
+            return false;
+        }
+        boolean isKnown = entities.awaitPositions(appendedAt);
+        if (!isKnown) {
+            geofences.omit("events, because the positions at the time of some fixes were unknown: a backlog had more"
+                    + " than " + entities.limits().positions() + " positions, or Kafka did not deliver them");
+        }
+        return isKnown;
+    }
+
+    /**
+     * Applies a fix that {@link #takesPart}, emits its events, and returns the new track.
+     *
+     * @param track the previous track, or null before the first fix
+     */
+    CollectionTrack afterFix(@Nullable CollectionTrack track, Fix fix, String topic, long appendedAt, StateFix latest) {
+        List<CollectionVisit> resting = new ArrayList<>();
+        CollectionTrack tested = track == null ? null : freezeVisited(track, appendedAt, resting);
+        Location origin = track != null && geofences.rule().detection().events().contains(Event.CROSS)
+                ? GeofenceVisits.lastFix(track.getFix()).origin(fix)
+                : null;
+        try {
+            freezeMet(fix, origin, appendedAt, resting);
+        } catch (TooComplexException e) {
+            geofences.omit(CROWDED);
+        }
+        int firstEvent = visits.events().size();
+        CollectionTrack after = visits.afterFix(frozenCollection(), tested, fix, topic, appendedAt, latest);
+        addDistances(firstEvent);
+        if (track != null) {
+            // The earlier fix was outside when it was tested, even if the geofence has moved over it since.
+            eventsFrom(firstEvent).forEach(event -> event.payload().remove("initial"));
+        }
+        return plus(after, resting);
+    }
+
+    /**
+     * Emits the {@code dwell} events that are due.
+     *
+     * @param latest the entity's last fix, which is newer than that of the track if it has not been tested
+     */
+    CollectionTrack fireDwellTimers(CollectionTrack track, StateFix latest, Uptime uptime) {
+        List<CollectionVisit> due = new ArrayList<>();
+        List<CollectionVisit> others = new ArrayList<>();
+        for (CollectionVisit visit : track.getVisits()) {
+            (dwellDue(track, visit, latest, uptime) <= uptime.until() ? due : others).add(visit);
+        }
+        if (due.isEmpty()) {
+            return track;
+        }
+        int firstEvent = visits.events().size();
+        CollectionTrack after = visits.fireDwellTimers(geofences.rule(), GeofenceVisits.withVisits(track, due), uptime);
+        addDistances(firstEvent);
+        return plus(after, others);
+    }
+
+    /** Returns when the next dwell timer is due; {@link Uptime#NEVER} if none is running. */
+    long nextDwell(CollectionTrack track, StateFix latest, Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (CollectionVisit visit : track.getVisits()) {
+            next = Math.min(next, dwellDue(track, visit, latest, uptime));
+        }
+        return next;
+    }
+
+    private long dwellDue(CollectionTrack track, CollectionVisit visit, StateFix latest, Uptime uptime) {
+        long due = GeofenceVisits.due(geofences.rule(), track, visit, uptime);
+        return due > uptime.until() || isAt(visit.getGeofence(), latest, due, uptime) ? due : Uptime.NEVER;
+    }
+
+    /**
+     * Returns whether a geofence was around a fix at the given time, and was not stale. A visit can outlast both,
+     * because it ends only with the entity's next fix, or with a timer. A timer that fires very late is decided by the
+     * oldest positions that are still known, so that it is not lost.
+     */
+    boolean isAt(String geofence, StateFix fix, long time, Uptime uptime) {
+        long known = Math.max(time, entities.horizon());
+        return entities.awaitPositions(known)
+                && freeze(
+                        geofence,
+                        known,
+                        position -> !position.isForgotten()
+                                && time <= entities.staleAt(position, uptime)
+                                && isNear(fix, position));
+    }
+
+    private boolean isNear(StateFix fix, Position position) {
+        Member geofence = new Member(geofences.rule(), "", geofences.circleAround(position));
+        Location location = GeofenceVisits.locationOf(fix);
+        return geofence.area().covers(location)
+                || EventRule.isWithinTolerance(geofence, location, fix.getAccuracy(), WorkBudget.UNLIMITED);
+    }
+
+    /** Ends the visits to the geofences whose positions were stale or forgotten by the end of the uptime. */
+    CollectionTrack exitStale(CollectionTrack track, Uptime uptime, StateFix latest) {
+        Set<String> ended = new HashSet<>();
+        for (CollectionVisit visit : track.getVisits()) {
+            if (endOf(visit.getGeofence(), uptime) <= uptime.until()) {
+                ended.add(visit.getGeofence());
+                var unused = freeze(visit.getGeofence(), uptime.until(), position -> !position.isForgotten());
+            }
+        }
+        int firstEvent = visits.events().size();
+        CollectionTrack after =
+                visits.exit(track, id -> ended.contains(id) && !geofences.isRemoved(id), latest, TrackerEvent.STALE);
+        addDistances(firstEvent);
+        return visits.exitRemoved(after, ended::contains, latest);
+    }
+
+    /**
+     * Returns when the first visit ends unless its geofence reports again; {@link Uptime#NEVER} without visits.
+     */
+    long nextStale(CollectionTrack track, Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (CollectionVisit visit : track.getVisits()) {
+            next = Math.min(next, endOf(visit.getGeofence(), uptime));
+        }
+        return next;
+    }
+
+    private long endOf(String geofence, Uptime uptime) {
+        Trail trail = geofences.trailOf(geofence);
+        return geofences.includes(geofence) ? entities.staleAt(trail == null ? null : trail.last(), uptime) : 0;
+    }
+
+    /**
+     * Freezes the geofences of the visits that have a recent position, and returns the track with only these visits.
+     *
+     * @param resting receives the other visits
+     */
+    private CollectionTrack freezeVisited(CollectionTrack track, long time, List<CollectionVisit> resting) {
+        List<CollectionVisit> passed = new ArrayList<>();
+        for (CollectionVisit visit : track.getVisits()) {
+            boolean isRecent = freeze(visit.getGeofence(), time, position -> entities.isRecent(position, time));
+            (isRecent ? passed : resting).add(visit);
+        }
+        return resting.isEmpty() ? track : GeofenceVisits.withVisits(track, passed);
+    }
+
+    /**
+     * Freezes the further geofences that cover a fix, and then those that the line to the fix crosses.
+     *
+     * @param origin the start of that line; null if crossings are not detected
+     * @throws TooComplexException if the search has ended early, because it has reached a limit
+     */
+    private void freezeMet(Fix fix, @Nullable Location origin, long time, List<CollectionVisit> resting) {
+        WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(SEARCH_STEPS, CROWDED);
+        Function<Predicate<Circle>, Consumer<Trail>> freezeIf = isMet -> trail -> {
+            budget.spend(STEPS_PER_CANDIDATE);
+            boolean isNew = !trail.entity().equals(fix.thing()) && !frozen.containsKey(trail.entity());
+            Position position = isNew ? trail.at(time) : null;
+            if (position != null
+                    && entities.isRecent(position, time)
+                    && isMet.test(geofences.circleAround(position))
+                    && resting.stream().noneMatch(visit -> visit.getGeofence().equals(trail.entity()))) {
+                if (frozen.size() + resting.size() >= MAX_VISITS) {
+                    throw new TooComplexException(CROWDED);
+                }
+                frozen.put(trail.entity(), position);
+            }
+        };
+        Location location = fix.location();
+        PackedFenceIndex<Trail> index = geofences.indexAt(time);
+        index.forEachCandidate(location, freezeIf.apply(circle -> circle.covers(location, budget)));
+        if (origin != null) {
+            index.forEachCandidate(
+                    origin,
+                    location,
+                    freezeIf.apply(
+                            circle -> !circle.covers(origin, budget) && circle.isCrossedBy(origin, location, budget)));
+        }
+    }
+
+    /** Freezes a geofence as of a time, if it had a position then that passes a test. */
+    private boolean freeze(String id, long time, Predicate<Position> test) {
+        Trail trail = geofences.trailOf(id);
+        Position position = trail == null ? null : trail.at(time);
+        if (position == null || !test.test(position)) {
+            return false;
+        }
+        frozen.put(id, position);
+        return true;
+    }
+
+    private GeofenceCollection frozenCollection() {
+        List<Member> members = new ArrayList<>(frozen.size());
+        frozen.forEach(
+                (id, position) -> members.add(new Member(geofences.rule(), id, geofences.circleAround(position))));
+        return new GeofenceCollection(geofences.rule(), members);
+    }
+
+    /** Adds the distance in meters between the entity and the geofence's center to the new events, if it is known. */
+    private void addDistances(int firstEvent) {
+        for (TrackerEvent event : eventsFrom(firstEvent)) {
+            Position center = frozen.get(event.payload().path("geofence").asText());
+            if (center != null) {
+                double metres =
+                        center.location().distance(GeofenceVisits.locationOf(Objects.requireNonNull(event.fix())));
+                event.payload().put("distance", Math.round(metres * 100) / 100.0);
+            }
+        }
+    }
+
+    private List<TrackerEvent> eventsFrom(int index) {
+        return visits.events().subList(index, visits.events().size());
+    }
+
+    private static CollectionTrack plus(CollectionTrack track, List<CollectionVisit> resting) {
+        if (resting.isEmpty()) {
+            return track;
+        }
+        List<CollectionVisit> all = new ArrayList<>(track.getVisits());
+        all.addAll(resting);
+        return GeofenceVisits.withVisits(track, all);
+    }
+}

@@ -1,0 +1,95 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.message.ReplayedSpans;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replayed fixes of one entity, as {@link Trip}s that cover separate {@link ReplayedSpans} of event time.
+ *
+ * <p>An instance is a working copy that belongs to an {@code EntityTrack}. Not thread-safe.
+ */
+public final class ReplayedTrips {
+
+    private static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
+            ReplayedTrip::getSince,
+            trip -> trip.getFix().getTime(),
+            (trip, since) -> new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks()));
+
+    private final CollectionRules rules;
+    private final GeofenceVisits visits;
+    private final List<ReplayedTrip> trips;
+    private boolean changed;
+
+    public ReplayedTrips(CollectionRules rules, GeofenceVisits visits, List<ReplayedTrip> stored) {
+        this.rules = rules;
+        this.visits = visits;
+        this.trips = new ArrayList<>(stored);
+    }
+
+    /**
+     * Applies a replayed fix to its trip, and emits its events.
+     *
+     * @param appendedAt the time at which Kafka stored the fix
+     * @return false if the fix was ignored, because its time has already been replayed
+     * @throws TooComplexException if testing the location against a geofence collection takes too much work
+     */
+    public boolean apply(Fix reported, String topic, long appendedAt) {
+        StateFix fix = GeofenceVisits.stateAfter(null, reported);
+        int index = SPANS.indexAt(trips, fix.getTime());
+        ReplayedTrip before = index < 0 ? null : trips.get(index);
+        if (before != null && (fix.getTime() < before.getFix().getTime() || isLastFix(before, fix, topic))) {
+            return false;
+        }
+        Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
+        var unused = trip.apply(reported, topic, appendedAt);
+        SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks()));
+        changed = true;
+        return true;
+    }
+
+    private static boolean isLastFix(ReplayedTrip trip, StateFix fix, String topic) {
+        return trip.getFix().equals(fix) && trip.getFixTopic().equals(topic);
+    }
+
+    private Trip open(ReplayedTrip stored) {
+        return new Trip(rules, visits, stored.getFix(), stored.getFixTopic(), stored.getTracks());
+    }
+
+    /** Returns the last trip that begins at or before a time; null if there is none. */
+    public @Nullable ReplayedTrip tripAt(long time) {
+        int index = SPANS.indexAt(trips, time);
+        return index < 0 ? null : trips.get(index);
+    }
+
+    /** Tests the last fix of the newest trip against the current geofences; see {@link Trip#reconcile}. */
+    public void reconcileNewest() {
+        ReplayedTrip newest = newest();
+        if (newest != null) {
+            Trip trip = open(newest);
+            trip.reconcile();
+            trips.set(
+                    trips.size() - 1,
+                    new ReplayedTrip(newest.getSince(), newest.getFix(), newest.getFixTopic(), trip.tracks()));
+            changed |= trip.hasChanged();
+        }
+    }
+
+    /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */
+    public @Nullable ReplayedTrip newest() {
+        return trips.isEmpty() ? null : trips.get(trips.size() - 1);
+    }
+
+    public boolean hasChanged() {
+        return changed;
+    }
+
+    public List<ReplayedTrip> toRecords() {
+        return trips;
+    }
+}

@@ -1,0 +1,98 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.model.geofence.Location;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent positions of one moving geofence, at most one for each second, in the order in which Kafka has stored
+ * them. A trail is never empty. Times are epoch milliseconds. Thread-safe.
+ */
+final class Trail {
+
+    private static final long MIN_INTERVAL = 1_000;
+
+    /**
+     * A live fix, which is the entity's position until the next one.
+     *
+     * @param time the fix's own time, from which its age is counted
+     * @param since when Kafka stored the fix
+     */
+    record Position(double lon, double lat, long time, long since) {
+
+        /** A time that is never recent, and before which no fix is late. */
+        private static final long NO_FIX = Long.MIN_VALUE / 4;
+
+        /** Returns the position of an entity that was forgotten at the given time. */
+        static Position forgotten(long since) {
+            return new Position(0, 0, NO_FIX, since);
+        }
+
+        boolean isForgotten() {
+            return time == NO_FIX;
+        }
+
+        Location location() {
+            return new Location(lon, lat);
+        }
+    }
+
+    private final String entity;
+    private final List<Position> positions = new ArrayList<>(2);
+
+    Trail(String entity, Position first) {
+        this.entity = entity;
+        positions.add(first);
+    }
+
+    String entity() {
+        return entity;
+    }
+
+    /** Appends a position. Returns false if it has replaced the last position, which was less than a second old. */
+    synchronized boolean add(Position position) {
+        long since = last().since;
+        if (position.since - since >= MIN_INTERVAL) {
+            return positions.add(position);
+        }
+        // The new position counts from the earlier time, so that no later lookup goes back to the position before.
+        positions.set(positions.size() - 1, new Position(position.lon, position.lat, position.time, since));
+        return false;
+    }
+
+    synchronized Position last() {
+        return positions.get(positions.size() - 1);
+    }
+
+    /** Returns the position at a time, however old it was then; null if the trail begins later. */
+    synchronized @Nullable Position at(long time) {
+        int count = countUntil(time);
+        return count == 0 ? null : positions.get(count - 1);
+    }
+
+    /** Returns the positions that {@link #at} returns from one time until another. */
+    synchronized List<Position> during(long from, long until) {
+        return List.copyOf(positions.subList(Math.max(0, countUntil(from) - 1), countUntil(until)));
+    }
+
+    /** Removes the positions that were already replaced at a time, and returns the number of remaining positions. */
+    synchronized int trim(long time) {
+        positions.subList(0, Math.max(0, countUntil(time) - 1)).clear();
+        return positions.size();
+    }
+
+    private int countUntil(long time) {
+        int low = 0;
+        int high = positions.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (positions.get(middle).since <= time) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}

@@ -1,0 +1,271 @@
+package io.hereabouts.tracker.geofence;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.schemas.avro.CollectionTrack;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.time.Uptime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ListIterator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One sequence of fixes of an entity, with its last fix and its visits to the geofences of all collections. An entity
+ * has one trip for its live fixes, and separate {@link ReplayedTrips}, so that a replay never moves a live vehicle.
+ * Within a trip, the enter and exit events at a geofence alternate.
+ *
+ * <p>An instance is a working copy that belongs to an {@code EntityTrack}. Times are epoch milliseconds. Not
+ * thread-safe.
+ */
+public final class Trip {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Trip.class);
+
+    /** The order of events with the same cause, so that an entity leaves one place before it enters another. */
+    private static final Comparator<TrackerEvent> EXITS_FIRST =
+            Comparator.comparing(event -> Event.parse(event.name()));
+
+    private final CollectionRules rules;
+    private final GeofenceVisits visits;
+    private final List<CollectionTrack> tracks;
+    private @Nullable StateFix fix;
+    private @Nullable String fixTopic;
+    private boolean changed;
+
+    /**
+     * Creates a working copy of a stored trip, and ends the visits that the current rules no longer define.
+     *
+     * @param fix the last fix; null if there is none yet
+     * @param fixTopic the topic name of that fix; null if it is unknown
+     */
+    public Trip(
+            CollectionRules rules,
+            GeofenceVisits visits,
+            @Nullable StateFix fix,
+            @Nullable String fixTopic,
+            List<CollectionTrack> tracks) {
+        this.rules = rules;
+        this.visits = visits;
+        this.fix = fix;
+        this.fixTopic = fixTopic;
+        this.tracks = new ArrayList<>(tracks);
+        if (fix != null) {
+            exitRemoved(fix);
+        }
+    }
+
+    private void exitRemoved(StateFix last) {
+        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
+            CollectionTrack track = all.next();
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            if (collection != null && collection.rule().topic().matches(track.getTopic())) {
+                CollectionTrack after = visits.exitRemoved(track, id -> collection.member(id) == null, last);
+                changed |= after.getVisits().size() != track.getVisits().size();
+                all.set(after);
+            } else if (collection != null || rules.hasRemoved(track.getCollection()) || hasLeftMoving(track)) {
+                var unused = visits.exitRemoved(track, id -> true, last);
+                all.remove();
+                changed = true;
+            }
+        }
+    }
+
+    /** Returns whether a track belongs to a collection with moving geofences that no longer follows this trip. */
+    private boolean hasLeftMoving(CollectionTrack track) {
+        MovingGeofences moving = rules.moving().collection(track.getCollection());
+        return moving != null && (visits.isReplayed() || !moving.rule().topic().matches(track.getTopic()));
+    }
+
+    private @Nullable MovingVisits movingVisits(String collection) {
+        return MovingVisits.of(rules.moving(), collection, visits);
+    }
+
+    /**
+     * Applies a fix, and emits its events. A collection whose topic filter does not match only checks that the entity
+     * has not left its geofences.
+     *
+     * @param appendedAt the time at which Kafka stored the fix
+     * @return false if the fix is late, so that the trip's last fix has not changed
+     * @throws TooComplexException if testing the location against a geofence collection takes too much work
+     */
+    public boolean apply(Fix reported, String topic, long appendedAt) {
+        StateFix latest = GeofenceVisits.stateAfter(fix, reported);
+        boolean isLate = false;
+        if (fix != null && latest.getTime() < fix.getTime()) {
+            latest = fix;
+            isLate = true;
+        } else {
+            fix = latest;
+            fixTopic = topic;
+        }
+        changed = true;
+        int firstEvent = visits.events().size();
+        for (CollectionRule rule : rules.document().collections()) {
+            MovingVisits moving = movingVisits(rule.name());
+            if (moving != null && !isLate && moving.takesPart(reported, topic, appendedAt, latest)) {
+                put(moving.afterFix(trackOf(rule), reported, topic, appendedAt, latest));
+            }
+            GeofenceCollection collection = rules.collections().get(rule.name());
+            if (collection == null) {
+                continue;
+            }
+            CollectionTrack track = trackOf(rule);
+            if (collection.rule().topic().matches(topic)) {
+                put(visits.afterFix(collection, track, reported, topic, appendedAt, latest));
+            } else if (track != null && !isLate) {
+                put(visits.afterFixOnOtherTopic(collection, track, latest));
+            }
+        }
+        sortEventsFrom(firstEvent);
+        return !isLate;
+    }
+
+    /**
+     * Tests the last fix against the current geofences, and emits the enter and exit events that their changes cause. A
+     * collection for which that takes too much work keeps its visits.
+     */
+    public void reconcile() {
+        if (fix == null) {
+            return;
+        }
+        int firstEvent = visits.events().size();
+        for (CollectionRule rule : rules.document().collections()) {
+            GeofenceCollection collection = rules.collections().get(rule.name());
+            try {
+                if (collection != null) {
+                    reconcile(collection, fix);
+                }
+            } catch (TooComplexException e) {
+                LOG.debug("Cannot test a last fix against collection {}: {}", rule.name(), e.getMessage());
+            }
+        }
+        sortEventsFrom(firstEvent);
+    }
+
+    private void reconcile(GeofenceCollection collection, StateFix last) {
+        CollectionTrack stored = trackOf(collection.rule());
+        CollectionTrack track = stored;
+        if (fixTopic != null && collection.rule().topic().matches(fixTopic)) {
+            track = visits.withFix(collection, stored, last, fixTopic);
+        }
+        if (track != null) {
+            CollectionTrack after = visits.afterChange(collection, track, last);
+            // A new track without visits is not stored, so that a new collection does not rewrite every entity.
+            if (stored != null || !after.getVisits().isEmpty()) {
+                put(after);
+            }
+        }
+    }
+
+    private void sortEventsFrom(int index) {
+        List<TrackerEvent> events = visits.events();
+        if (events.size() - index > 1) {
+            events.subList(index, events.size()).sort(EXITS_FIRST);
+        }
+    }
+
+    /** Emits a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime. */
+    public void fireDwellTimers(Uptime uptime) {
+        for (CollectionTrack track : List.copyOf(tracks)) {
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (collection != null) {
+                put(visits.fireDwellTimers(collection.rule(), track, uptime));
+            } else if (moving != null && fix != null) {
+                put(moving.fireDwellTimers(track, fix, uptime));
+            }
+        }
+    }
+
+    /**
+     * Returns whether the entity is known to be at the geofence of one of its visits at the given time. That is not
+     * known before a collection has been resolved, nor if a moving geofence has left or is stale.
+     */
+    public boolean isAt(String collection, String geofence, long time, Uptime uptime) {
+        MovingVisits moving = movingVisits(collection);
+        return moving == null
+                ? rules.collections().containsKey(collection)
+                : fix != null && moving.isAt(geofence, fix, time, uptime);
+    }
+
+    /** Ends the visits to moving geofences whose positions were stale by the end of the uptime. */
+    public void exitStale(Uptime uptime) {
+        for (CollectionTrack track : List.copyOf(tracks)) {
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (moving != null && fix != null) {
+                put(moving.exitStale(track, uptime, fix));
+            }
+        }
+    }
+
+    /** Returns when {@link #exitStale} may next end a visit; {@link Uptime#NEVER} if there is no such visit. */
+    public long nextStale(Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (CollectionTrack track : tracks) {
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (moving != null) {
+                next = Math.min(next, moving.nextStale(track, uptime));
+            }
+        }
+        return next;
+    }
+
+    /** Returns when the next dwell timer is due; {@link Uptime#NEVER} if none is running. */
+    public long nextDue(Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (CollectionTrack track : tracks) {
+            GeofenceCollection collection = rules.collections().get(track.getCollection());
+            MovingVisits moving = movingVisits(track.getCollection());
+            if (collection != null) {
+                next = Math.min(next, GeofenceVisits.nextDue(collection.rule(), track, uptime));
+            } else if (moving != null && fix != null) {
+                next = Math.min(next, moving.nextDwell(track, fix, uptime));
+            }
+        }
+        return next;
+    }
+
+    private @Nullable CollectionTrack trackOf(CollectionRule rule) {
+        for (CollectionTrack track : tracks) {
+            if (track.getCollection().equals(rule.name())) {
+                return track;
+            }
+        }
+        return null;
+    }
+
+    private void put(CollectionTrack track) {
+        for (int index = 0; index < tracks.size(); index++) {
+            if (tracks.get(index).getCollection().equals(track.getCollection())) {
+                CollectionTrack before = tracks.set(index, track);
+                changed = changed || !before.equals(track);
+                return;
+            }
+        }
+        tracks.add(track);
+        changed = true;
+    }
+
+    public boolean hasChanged() {
+        return changed;
+    }
+
+    public @Nullable StateFix fix() {
+        return fix;
+    }
+
+    public @Nullable String fixTopic() {
+        return fixTopic;
+    }
+
+    public List<CollectionTrack> tracks() {
+        return tracks;
+    }
+}

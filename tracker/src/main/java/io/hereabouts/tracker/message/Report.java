@@ -1,0 +1,88 @@
+package io.hereabouts.tracker.message;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.Fixes;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A decoded and validated publication about an entity, which is the input of the tracker's rules. Times are epoch
+ * milliseconds.
+ *
+ * @param fix the location and time that the publication reports; null if it has no location
+ * @param eventTime the event time of the publication; see {@link EventTimeProperty#timeOf}
+ * @param appendedAt the time at which Kafka stored the publication
+ * @param isLive false if the publication is marked as replayed
+ * @param isForAlarms false if alarms must ignore the publication
+ */
+public record Report(
+        String entity,
+        Publication publication,
+        @Nullable Fix fix,
+        long eventTime,
+        long appendedAt,
+        boolean isLive,
+        boolean isForAlarms) {
+
+    /**
+     * Decodes a record of the Kafka topic {@code publications}.
+     *
+     * @throws UndecodableException if the key is not an entity id, or the value is not a valid publication
+     */
+    public static Report decode(byte[] key, byte[] value, long appendedAt, UserPropertyNames names)
+            throws UndecodableException {
+        try {
+            String entity = EntityId.of(new String(key, StandardCharsets.UTF_8)).value();
+            Publication publication = Framing.decode(value, Publication.class);
+            var unused = TopicName.parse(publication.getTopic());
+            Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
+            return new Report(
+                    entity,
+                    publication,
+                    fix,
+                    EventTimeProperty.timeOf(publication, names),
+                    appendedAt,
+                    !ReplayedProperty.isIn(publication, names),
+                    /* isForAlarms= */ true);
+        } catch (IllegalArgumentException e) {
+            throw new UndecodableException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    public String topic() {
+        return publication.getTopic();
+    }
+
+    /** Returns whether the publication asks the tracker to delete the state of the entity. */
+    public boolean isForgetRequest() {
+        return topic().equals(TrackerTopics.FORGET) || erasesHistory();
+    }
+
+    public boolean erasesHistory() {
+        return topic().equals(TrackerTopics.ERASE);
+    }
+
+    /**
+     * Returns whether the tracker applies this publication to the state of its entity. It ignores its own events, the
+     * test messages of {@code hereabouts doctor}, and publications with a geofence, which restricts who may see them.
+     */
+    public boolean changesState() {
+        return !TrackerTopics.isEvent(topic())
+                && !topic().startsWith(TrackerTopics.DOCTOR)
+                && publication.getGeofence() == null;
+    }
+
+    /** Returns this report without the parts that can make an entity's state too large. */
+    public Report withoutFixAndAlarms() {
+        return new Report(entity, publication, null, eventTime, appendedAt, isLive, /* isForAlarms= */ false);
+    }
+}

@@ -1,0 +1,129 @@
+package io.hereabouts.tracker.message;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.OpenAlarm;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event about an entity, with the topic name and the JSON payload that subscribers receive. Times are epoch
+ * milliseconds.
+ *
+ * @param name the kind of event, such as {@code enter} or {@code silent}
+ * @param fix the location of the entity; null if it has never reported one
+ */
+public record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
+
+    /** The member of the payload that says why an event has happened, if that is not the usual cause. */
+    public static final String REASON = "reason";
+
+    public static final String CHANGED = "changed";
+    public static final String REMOVED = "removed";
+    public static final String STALE = "stale";
+    public static final String FORGOTTEN = "forgotten";
+
+    /** The member of the payload that is true if a replayed fix has caused the event. */
+    public static final String REPLAYED = "replayed";
+
+    /** The client id that is recorded as the publisher of every event. */
+    private static final String PUBLISHER = "hereabouts-tracker";
+
+    /**
+     * Creates an event at a geofence, such as {@code enter}. A {@code cross} event has no visit, so in that case
+     * {@code visit} only supplies the id and the properties of the geofence.
+     */
+    public static TrackerEvent atGeofence(
+            Event event, String entity, String collection, CollectionVisit visit, long time, StateFix fix) {
+        ObjectNode payload = payloadOf(event.toString(), entity)
+                .put("geofence", visit.getGeofence())
+                .put("collection", collection)
+                .put("time", Timestamps.format(time));
+        if (event != Event.CROSS) {
+            payload.put("since", Timestamps.format(visit.getSince()));
+        }
+        addLocation(payload, fix);
+        new TreeMap<>(visit.getProperties()).forEach(payload.putObject("properties")::put);
+        String topic = TrackerTopics.EVENTS + collection + "/" + event + "/" + escape(visit.getGeofence());
+        return new TrackerEvent(event.toString(), topic, time, fix, payload);
+    }
+
+    /** Creates an event whose topic name has no geofence, such as {@code silent}. */
+    public static TrackerEvent ofRule(
+            String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
+        ObjectNode payload = payloadOf(name, entity)
+                .put("rule", rule)
+                .put("time", Timestamps.format(time))
+                .put("since", Timestamps.format(since));
+        addLocation(payload, fix);
+        return new TrackerEvent(name, TrackerTopics.EVENTS + rule + "/" + name, time, fix, payload);
+    }
+
+    /** Creates a {@code raised} or {@code cleared} event from the alarm as it was before the event. */
+    public static TrackerEvent ofAlarm(
+            String name, String entity, String rule, OpenAlarm alarm, long time, @Nullable StateFix fix) {
+        TrackerEvent event = ofRule(name, entity, rule, alarm.getSince(), time, fix);
+        if (!alarm.getGeofence().isEmpty()) {
+            event.payload.put("geofence", alarm.getGeofence()).put("collection", alarm.getCollection());
+            new TreeMap<>(alarm.getProperties()).forEach(event.payload.putObject("properties")::put);
+        }
+        return event;
+    }
+
+    private static ObjectNode payloadOf(String name, String entity) {
+        return JsonNodeFactory.instance.objectNode().put("event", name).put("entity", entity);
+    }
+
+    private static void addLocation(ObjectNode payload, @Nullable StateFix fix) {
+        if (fix != null) {
+            payload.putArray("location").add(fix.getLon()).add(fix.getLat());
+        }
+    }
+
+    /** Percent-encodes the wildcards, which MQTT forbids in a topic name, and the percent sign itself. */
+    private static String escape(String id) {
+        return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
+    }
+
+    /** Returns this enter or exit with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */
+    public TrackerEvent onlyForHistory() {
+        return new TrackerEvent(
+                name, TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length()), time, fix, payload);
+    }
+
+    public boolean isPublished() {
+        return TrackerTopics.isEvent(topic);
+    }
+
+    /** Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such. */
+    public Publication toPublication(String publicationId, UserPropertyNames names) {
+        return new Publication(
+                topic,
+                fix == null ? null : new LonLat(fix.getLon(), fix.getLat(), fix.getAccuracy(), /* shown= */ true, null),
+                /* geofence= */ null,
+                publicationId,
+                PUBLISHER,
+                /* edge= */ "",
+                /* qos= */ 1,
+                /* retain= */ false,
+                time,
+                /* messageExpiryInterval= */ null,
+                /* payloadFormatIndicator= */ 1,
+                "application/json",
+                /* responseTopic= */ null,
+                /* correlationData= */ null,
+                payload.has(REPLAYED) ? List.of(ReplayedProperty.mark(names)) : List.of(),
+                StandardCharsets.UTF_8.encode(payload.toString()));
+    }
+}

@@ -1,0 +1,25 @@
+package io.hereabouts.tracker.rules;
+
+import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.geofence.CollectionRules;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The rules with their geofences and members, as they apply at one moment. Immutable, except that moving geofences move
+ * without a new epoch.
+ *
+ * @param members the entity ids of each silence rule with {@code entities}, by its name. A rule is missing until it has
+ *     been resolved once.
+ * @param alarms the alarms by name, in the order of the document
+ * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
+ *     a collection's geofences or a silence rule's members
+ */
+public record ResolvedRules(
+        CollectionRules geofences, Map<String, Set<String>> members, Map<String, Alarm> alarms, long epoch) {
+
+    /** Returns whether an entity is among the {@code entities} of a silence rule. */
+    public boolean isMember(String entity) {
+        return members.values().stream().anyMatch(ids -> ids.contains(entity));
+    }
+}

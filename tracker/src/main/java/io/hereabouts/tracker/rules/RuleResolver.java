@@ -1,0 +1,189 @@
+package io.hereabouts.tracker.rules;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.geofence.CollectionRules;
+import io.hereabouts.tracker.geofence.GeofenceCollection;
+import io.hereabouts.tracker.geofence.MovingEntities;
+import io.hereabouts.tracker.geofence.MovingGeofences;
+import io.hereabouts.tracker.rules.Neighborhoods.Definition;
+import io.hereabouts.tracker.rules.Neighborhoods.Members;
+import io.hereabouts.world.Resolution;
+import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns the document of rules into {@link ResolvedRules}, and does so again when the rules or the world model change.
+ * Only one thread may call {@link #update}; the other methods are thread-safe.
+ */
+public final class RuleResolver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RuleResolver.class);
+
+    /** The {@code entities} of a silence rule, of which only the ids are needed. */
+    private record EntityIds(NeighborhoodDescriptor descriptor) implements Definition<Set<String>> {
+        @Override
+        public Members<Set<String>> load(WorldModel world, Resolution resolution) {
+            Set<String> ids =
+                    resolution.selected().stream().map(EntityId::value).collect(Collectors.toUnmodifiableSet());
+            return new Members<>(ids, ids.size(), /* warning= */ "");
+        }
+    }
+
+    private final WorldModel world;
+    private final MovingEntities.Source positions;
+    private final Neighborhoods<GeofenceCollection> collections;
+    private final Neighborhoods<Set<String>> silenceRules;
+    private final Predicate<RuleSet> isSuperseded;
+    private long worldVersion = -1;
+    private volatile @Nullable ResolvedRules rules;
+
+    /** The problems of collections and silence rules as of the last update. */
+    private volatile List<RuleProblem> problems = List.of();
+
+    /**
+     * @param maxGeofences the maximum number of geofences in all collections together, which bounds their memory. It
+     *     also limits the members of all silence rules together.
+     * @param isSuperseded tests whether newer rules have arrived, so that no more time is spent on the given ones
+     */
+    public RuleResolver(
+            WorldModel world, MovingEntities.Source positions, int maxGeofences, Predicate<RuleSet> isSuperseded) {
+        this.world = world;
+        this.positions = positions;
+        this.collections = new Neighborhoods<>(world, "collections", "geofences", maxGeofences);
+        this.silenceRules = new Neighborhoods<>(world, "silence", "entities", maxGeofences);
+        this.isSuperseded = isSuperseded;
+    }
+
+    /** Returns the current rules. {@link #update} must have succeeded at least once. */
+    public ResolvedRules rules() {
+        return Objects.requireNonNull(rules);
+    }
+
+    /** Returns whether the last attempt to resolve a collection has failed, so that its geofences may be outdated. */
+    public boolean isStale(String collection) {
+        return collections.isStale(collection);
+    }
+
+    /** Returns the problems of all rules, such as collections that cannot be resolved and alarms that always fail. */
+    public List<RuleProblem> problems() {
+        List<RuleProblem> all = new ArrayList<>(problems);
+        ResolvedRules current = rules;
+        if (current != null) {
+            current.alarms().forEach((name, alarm) -> alarm.problem()
+                    .ifPresent(text -> all.add(new RuleProblem("alarms", name, text))));
+        }
+        return all;
+    }
+
+    /**
+     * Resolves the rules that are new or are affected by a change, and updates {@link #rules}. If the collections with
+     * moving geofences have changed, waits until their positions are loaded.
+     *
+     * @param wait the maximum time to wait for a change of the world model if the rules are unchanged
+     * @return false if nothing was updated, because these rules were superseded meanwhile
+     * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
+     *     call tries again.
+     */
+    public boolean update(RuleSet document, Duration wait) throws WorldUnavailableException, InterruptedException {
+        ResolvedRules before = rules;
+        boolean isNewDocument = before == null || !before.geofences().document().equals(document);
+        if (worldVersion < 0) {
+            worldVersion = world.version();
+        }
+        List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
+        if (!collections.update(fixedCollectionsOf(document), changes, () -> isSuperseded.test(document))
+                || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))) {
+            return false;
+        }
+        Map<String, GeofenceCollection> geofences = collections.members();
+        Map<String, Set<String>> members = silenceRules.members();
+        long epoch = 0;
+        if (before != null) {
+            boolean isSame = !isNewDocument
+                    && before.geofences().collections().equals(geofences)
+                    && before.members().equals(members);
+            epoch = before.epoch() + (isSame ? 0 : 1);
+        }
+        MovingEntities moving = followMoving(
+                document,
+                before == null ? MovingEntities.NONE : before.geofences().moving());
+        changes.forEach(change -> worldVersion = change.version());
+        updateProblems(moving);
+        rules = new ResolvedRules(
+                new CollectionRules(document, geofences, moving), members, alarmsOf(document, before), epoch);
+        return true;
+    }
+
+    private static Map<String, Definition<GeofenceCollection>> fixedCollectionsOf(RuleSet document) {
+        Map<String, Definition<GeofenceCollection>> definitions = new LinkedHashMap<>();
+        for (CollectionRule rule : document.collections()) {
+            if (!rule.isMoving()) {
+                definitions.put(rule.name(), CollectionDefinition.of(rule, document.alarms()));
+            }
+        }
+        return definitions;
+    }
+
+    private static Map<String, Definition<Set<String>>> entitiesOf(RuleSet document) {
+        Map<String, Definition<Set<String>>> definitions = new LinkedHashMap<>();
+        for (SilenceRule rule : document.silenceRules()) {
+            if (rule.entities() != null) {
+                definitions.put(rule.name(), new EntityIds(rule.entities()));
+            }
+        }
+        return definitions;
+    }
+
+    private MovingEntities followMoving(RuleSet document, MovingEntities before) throws InterruptedException {
+        List<CollectionRule> wanted =
+                document.collections().stream().filter(CollectionRule::isMoving).toList();
+        return before.rules().equals(wanted) ? before : positions.follow(wanted);
+    }
+
+    private void updateProblems(MovingEntities moving) {
+        List<RuleProblem> current = new ArrayList<>(collections.problems());
+        // Waiting for the first position is normal after each start, so it is shown but not logged.
+        List<RuleProblem> waiting = new ArrayList<>();
+        for (MovingGeofences collection : moving.collections()) {
+            String warning = collection.warning();
+            if (!warning.isEmpty()) {
+                (collection.size() == 0 ? waiting : current)
+                        .add(new RuleProblem("collections", collection.rule().name(), warning));
+            }
+        }
+        current.addAll(silenceRules.problems());
+        current.stream().filter(each -> !problems.contains(each)).forEach(each -> LOG.warn("The rule {}", each));
+        current.addAll(waiting);
+        problems = current;
+    }
+
+    /** Returns the alarms of new rules. An unchanged alarm keeps its record of failures. */
+    private static Map<String, Alarm> alarmsOf(RuleSet document, @Nullable ResolvedRules before) {
+        Map<String, Alarm> alarms = new LinkedHashMap<>();
+        for (AlarmRule rule : document.alarms()) {
+            Alarm last = before == null ? null : before.alarms().get(rule.name());
+            alarms.put(rule.name(), last != null && last.rule().equals(rule) ? last : new Alarm(rule));
+        }
+        return alarms;
+    }
+}

@@ -1,0 +1,261 @@
+package io.hereabouts.tracker.silence;
+
+import io.hereabouts.rules.EventTopics;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.schemas.avro.LiveTopic;
+import io.hereabouts.schemas.avro.SilenceTimer;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.tracker.time.Uptime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers of one entity for the silence rules, and the topic names on which the entity has published live. The topic
+ * names let a rule that is added or changed later watch an entity that will never publish again. An instance is a
+ * working copy that belongs to an {@code EntityTrack}. Times are epoch milliseconds. Not thread-safe.
+ */
+public final class SilenceTimers {
+
+    private static final int MAX_TOPICS = 8;
+
+    /** The total length of the remembered topic names. A single name can be longer, and is then the only one. */
+    private static final int MAX_TOPIC_CHARS = 8_192;
+
+    /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
+    private static final long VERSION_2_MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
+
+    /** The topic name in the timer of a member that has not published on the rule's topic filter. */
+    private static final String NO_TOPIC = "";
+
+    public interface Listener {
+        /**
+         * Reports that the entity has become silent, or has resumed.
+         *
+         * @param event {@link EventTopics#SILENT} or {@link EventTopics#RESUMED}
+         * @param timer the timer as it was before the event
+         */
+        void onEvent(String event, SilenceTimer timer, long time);
+    }
+
+    private final String entity;
+    private final List<SilenceRule> rules;
+    private final Map<String, Set<String>> membersByRule;
+    private final long now;
+    private final Listener listener;
+    private final List<LiveTopic> topics = new ArrayList<>();
+    private final List<SilenceTimer> timers = new ArrayList<>();
+    private boolean changed;
+
+    /**
+     * Creates a working copy of the stored timers, without those that the current rules no longer define.
+     *
+     * @param stored the stored state, or null for a new entity
+     * @param now the time at which the entity joins the rules that have it as a new member
+     */
+    public SilenceTimers(
+            String entity,
+            @Nullable TrackedEntity stored,
+            RuleSet document,
+            Map<String, Set<String>> membersByRule,
+            long now,
+            Listener listener) {
+        this.entity = entity;
+        this.rules = document.silenceRules();
+        this.membersByRule = membersByRule;
+        this.now = now;
+        this.listener = listener;
+        if (stored != null) {
+            if (stored.getLiveTopics() != null) {
+                topics.addAll(stored.getLiveTopics());
+            } else {
+                estimateLiveTopics(stored).forEach(this::remember);
+            }
+            timers.addAll(stored.getSilenceTimers());
+            // Without stored rules, as after the loss of their Kafka topic, the timers are kept.
+            changed = !document.equals(RuleSet.NONE) && timers.removeIf(this::hasNoRule);
+        }
+    }
+
+    /**
+     * Estimates the live topic names for a record of version 2.0.0, which did not store them. The timers are preferred,
+     * because a payload does not say when it arrived, and too late a time would make a silent entity resume.
+     */
+    private static List<LiveTopic> estimateLiveTopics(TrackedEntity stored) {
+        if (!stored.getSilenceTimers().isEmpty()) {
+            return stored.getSilenceTimers().stream()
+                    .map(timer -> new LiveTopic(timer.getTopic(), timer.getLastHeard()))
+                    .sorted(Comparator.comparingLong(LiveTopic::getLastHeard))
+                    .toList();
+        }
+        return stored.getPayloads().stream()
+                .filter(payload -> stored.getLastHeard() - payload.getTime() <= VERSION_2_MAX_LIVE_AGE)
+                .map(payload -> new LiveTopic(payload.getTopic(), stored.getLastHeard()))
+                .toList();
+    }
+
+    private @Nullable SilenceRule ruleNamed(String name) {
+        for (SilenceRule rule : rules) {
+            if (rule.name().equals(name)) {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    private boolean hasNoRule(SilenceTimer timer) {
+        SilenceRule rule = ruleNamed(timer.getRule());
+        return rule == null
+                || !watches(rule)
+                || !(isHeard(timer) ? rule.topic().matches(timer.getTopic()) : rule.entities() != null);
+    }
+
+    /**
+     * Returns whether a rule applies to this entity. A rule whose members are not known yet keeps those that it had.
+     */
+    private boolean watches(SilenceRule rule) {
+        if (rule.entities() == null) {
+            return true;
+        }
+        Set<String> members = membersByRule.get(rule.name());
+        return members == null ? indexOf(rule) >= 0 : members.contains(entity);
+    }
+
+    public boolean isWatchedMember() {
+        return rules.stream().anyMatch(rule -> rule.entities() != null && watches(rule));
+    }
+
+    /** Returns whether a publication has started a timer. Otherwise it has run since the entity joined the rule. */
+    public static boolean isHeard(SilenceTimer timer) {
+        return !timer.getTopic().equals(NO_TOPIC);
+    }
+
+    /** Returns whether the entity has ever published live. */
+    public boolean isEntityLive() {
+        return !topics.isEmpty();
+    }
+
+    /** Records a live publication, and restarts the timer of each rule that matches its topic name. */
+    public void onLivePublication(String topic, long appendedAt) {
+        LiveTopic heard = new LiveTopic(topic, appendedAt);
+        remember(heard);
+        for (SilenceRule rule : rules) {
+            if (rule.topic().matches(topic) && watches(rule)) {
+                restart(rule, heard);
+            }
+        }
+    }
+
+    private void remember(LiveTopic heard) {
+        topics.removeIf(known -> known.getTopic().equals(heard.getTopic()));
+        topics.add(heard);
+        while (topics.size() > MAX_TOPICS || (topics.size() > 1 && topicChars() > MAX_TOPIC_CHARS)) {
+            topics.remove(0);
+        }
+    }
+
+    private int topicChars() {
+        return topics.stream().mapToInt(known -> known.getTopic().length()).sum();
+    }
+
+    /**
+     * Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted.
+     * Without such a publication, the timer of a rule that has the entity as a member starts now.
+     */
+    public void reconcile() {
+        for (SilenceRule rule : rules) {
+            if (!watches(rule)) {
+                continue;
+            }
+            for (LiveTopic heard : topics) {
+                int index = indexOf(rule);
+                if ((index < 0 || heard.getLastHeard() > timers.get(index).getLastHeard())
+                        && rule.topic().matches(heard.getTopic())) {
+                    restart(rule, heard);
+                }
+            }
+            if (rule.entities() != null && indexOf(rule) < 0) {
+                restart(rule, new LiveTopic(NO_TOPIC, now));
+            }
+        }
+    }
+
+    private void restart(SilenceRule rule, LiveTopic heard) {
+        int index = indexOf(rule);
+        SilenceTimer after = new SilenceTimer(rule.name(), heard.getLastHeard(), heard.getTopic(), /* silent= */ false);
+        changed = true;
+        if (index < 0) {
+            timers.add(after);
+            return;
+        }
+        SilenceTimer before = timers.set(index, after);
+        if (before.getSilent()) {
+            listener.onEvent(EventTopics.RESUMED, before, heard.getLastHeard());
+        }
+    }
+
+    private int indexOf(SilenceRule rule) {
+        for (int index = 0; index < timers.size(); index++) {
+            if (timers.get(index).getRule().equals(rule.name())) {
+                return index;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Reports a {@code silent} event for each timer that has elapsed by the end of the uptime. The caller must already
+     * have applied all publications up to that time.
+     */
+    public void fire(Uptime uptime) {
+        for (ListIterator<SilenceTimer> all = timers.listIterator(); all.hasNext(); ) {
+            SilenceTimer timer = all.next();
+            long due = due(timer, uptime);
+            if (due <= uptime.until()) {
+                listener.onEvent(EventTopics.SILENT, timer, due);
+                all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
+                changed = true;
+            }
+        }
+    }
+
+    /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */
+    public long nextDue(Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (SilenceTimer timer : timers) {
+            next = Math.min(next, due(timer, uptime));
+        }
+        return next;
+    }
+
+    private long due(SilenceTimer timer, Uptime uptime) {
+        SilenceRule rule = ruleNamed(timer.getRule());
+        return rule == null || timer.getSilent() ? Uptime.NEVER : uptime.due(timer.getLastHeard(), rule.afterMillis());
+    }
+
+    /** Returns the names of the current rules according to which the entity is silent. */
+    public List<String> silentRules() {
+        return timers.stream()
+                .filter(timer -> timer.getSilent() && !hasNoRule(timer))
+                .map(SilenceTimer::getRule)
+                .toList();
+    }
+
+    public boolean hasChanged() {
+        return changed;
+    }
+
+    public List<SilenceTimer> timers() {
+        return timers;
+    }
+
+    public List<LiveTopic> liveTopics() {
+        return topics;
+    }
+}

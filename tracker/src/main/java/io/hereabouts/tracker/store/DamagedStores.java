@@ -1,0 +1,83 @@
+package io.hereabouts.tracker.store;
+
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.errors.ProcessorStateException;
+import org.apache.kafka.streams.state.internals.OffsetCheckpoint;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the damaged state stores on this machine, so that Kafka Streams rebuilds them from the changelog. Kafka
+ * Streams itself fails at every start if it cannot open a store. It also takes a damaged block for the end of the
+ * store, so that entities would silently lose their timers. Stateless.
+ */
+public final class DamagedStores {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedStores.class);
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private DamagedStores() {}
+
+    /**
+     * Verifies the checksums of all stores of an application, and deletes the directory of each task whose store cannot
+     * be read. The caller must hold Kafka Streams' lock on the directory, and no store may be open.
+     *
+     * @throws ProcessorStateException if a directory cannot be listed or deleted
+     */
+    public static void deleteIn(Path application) {
+        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(application, "[0-9]*_[0-9]*")) {
+            for (Path task : tasks) {
+                try {
+                    verify(task);
+                } catch (RocksDBException | IOException | IllegalArgumentException e) {
+                    LOG.warn(
+                            "The state store in {} is damaged, so the tracker rebuilds it from its changelog: {}",
+                            task,
+                            e.toString());
+                    Utils.delete(task.toFile());
+                }
+            }
+        } catch (IOException e) {
+            throw new ProcessorStateException("Failed to delete the damaged state stores in " + application, e);
+        }
+    }
+
+    private static void verify(Path task) throws RocksDBException, IOException {
+        new OffsetCheckpoint(task.resolve(".checkpoint").toFile()).read();
+        Path store = task.resolve("rocksdb").resolve(TopicCatalogue.TRACKER_STORE);
+        if (!Files.exists(store)) {
+            return;
+        }
+        try (Options options = new Options();
+                DBOptions databaseOptions = new DBOptions();
+                ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
+            List<ColumnFamilyDescriptor> families = RocksDB.listColumnFamilies(options, store.toString()).stream()
+                    .map(name -> new ColumnFamilyDescriptor(name, familyOptions))
+                    .toList();
+            if (families.isEmpty()) {
+                throw new IOException("the file CURRENT names no readable MANIFEST");
+            }
+            List<ColumnFamilyHandle> handles = new ArrayList<>();
+            try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles)) {
+                database.verifyChecksum();
+            }
+        }
+    }
+}

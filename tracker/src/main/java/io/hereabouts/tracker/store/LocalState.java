@@ -1,0 +1,131 @@
+package io.hereabouts.tracker.store;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.kafka.TransactionInspector;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.time.TrackerGroups;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Discards the parts of Kafka Streams' state directory that no longer match Kafka after a log truncation: the stores,
+ * and the process id, from which Kafka Streams derives its transactional ids. Not thread-safe.
+ */
+public final class LocalState implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String PROCESS_FILE = "kafka-streams-process-metadata";
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The end of a partition of the changelog. Kafka Streams stores only the offset, which Kafka can use again. */
+    private record End(int partition, long offset, int leaderEpoch) {}
+
+    private final KafkaConnection kafka;
+    private final Path stateDirectory;
+    private final int threads;
+    private final TrackerGroups groups;
+    private final TransactionInspector transactions;
+
+    public LocalState(
+            KafkaConnection kafka, TopicCatalogue topics, Path stateDirectory, int threads, TrackerGroups groups) {
+        this.kafka = kafka;
+        this.stateDirectory = stateDirectory;
+        this.threads = threads;
+        this.groups = groups;
+        this.transactions = new TransactionInspector(kafka, "hereabouts-tracker-transactions", topics);
+    }
+
+    /** Deletes the process id if Kafka can no longer complete its transactions, and returns whether it did. */
+    public boolean discardUnusableProcessId(TopicCatalogue topics) throws InterruptedException {
+        Path file = directory(topics).resolve(PROCESS_FILE);
+        try {
+            String process = JSON.readTree(file.toFile()).path("processId").asText();
+            for (int thread = 1; thread <= threads; thread++) {
+                if (transactions.isUnusable(topics.trackerGroup() + "-" + process + "-" + thread)) {
+                    return Files.deleteIfExists(file);
+                }
+            }
+        } catch (IOException | ExecutionException e) {
+            LOG.debug("Cannot check the tracker's transactional ids", e);
+        }
+        return false;
+    }
+
+    /** Notes the ends of the changelog after a clean stop. After a crash, Kafka Streams discards the stores anyway. */
+    public void saveChangelogEnds(TopicCatalogue topics) {
+        try {
+            List<End> ends = new ArrayList<>();
+            groups.changelogEnds(topics)
+                    .get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .forEach((partition, end) -> ends.add(new End(
+                            partition.partition(),
+                            end.offset(),
+                            end.leaderEpoch().orElse(-1))));
+            JSON.writeValue(endsFile(topics).toFile(), ends);
+        } catch (IOException | ExecutionException | TimeoutException e) {
+            LOG.debug("Cannot save the end offsets of the changelog", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Deletes each store whose changelog has lost records since the last stop. Kafka Streams must not be running. */
+    public void discardTruncatedStores(TopicCatalogue topics) throws InterruptedException {
+        Path file = endsFile(topics);
+        if (!Files.exists(file)) {
+            return;
+        }
+        try (TopicReader reader = TopicReader.open(kafka.consumer("hereabouts-tracker-changelog"))) {
+            Map<TopicPartition, ListOffsetsResultInfo> ends =
+                    groups.changelogEnds(topics).get();
+            reader.assign(ends.keySet());
+            for (End saved : JSON.readValue(file.toFile(), End[].class)) {
+                TopicPartition partition =
+                        new TopicPartition(topics.trackerChangelog().name(), saved.partition());
+                ListOffsetsResultInfo end = ends.get(partition);
+                var position = new OffsetAndMetadata(saved.offset(), Optional.of(saved.leaderEpoch()), "");
+                if (end == null || reader.validate(partition, position, end) < saved.offset()) {
+                    LOG.warn("Kafka has lost the end of {}, so the tracker rebuilds its state store", partition);
+                    Utils.delete(
+                            directory(topics).resolve("0_" + saved.partition()).toFile());
+                }
+            }
+            Files.delete(file);
+        } catch (IOException e) {
+            LOG.warn("Cannot compare the state stores with their changelog: {}", e.toString());
+        } catch (ExecutionException e) {
+            throw new KafkaException(e);
+        }
+    }
+
+    private Path directory(TopicCatalogue topics) {
+        return stateDirectory.resolve(topics.trackerGroup());
+    }
+
+    private Path endsFile(TopicCatalogue topics) {
+        return directory(topics).resolve("changelog-ends.json");
+    }
+
+    @Override
+    public void close() {
+        transactions.close();
+    }
+}

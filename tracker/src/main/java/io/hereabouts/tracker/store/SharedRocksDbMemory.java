@@ -1,0 +1,36 @@
+package io.hereabouts.tracker.store;
+
+import java.util.Map;
+import org.apache.kafka.streams.state.RocksDBConfigSetter;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Cache;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * Limits the native memory of all state stores in a process to about 192 MiB. By default, the store of each partition
+ * would take up to 100 MiB. This class is public only because Kafka Streams creates it by its name.
+ */
+public final class SharedRocksDbMemory implements RocksDBConfigSetter {
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private static final Cache CACHE = new LRUCache(192L << 20);
+    private static final WriteBufferManager WRITE_BUFFERS = new WriteBufferManager(96L << 20, CACHE);
+
+    @Override
+    public void setConfig(String storeName, Options options, Map<String, Object> settings) {
+        BlockBasedTableConfig table = (BlockBasedTableConfig) options.tableFormatConfig();
+        options.setTableFormatConfig(table.setBlockCache(CACHE).setCacheIndexAndFilterBlocks(true));
+        options.setWriteBufferManager(WRITE_BUFFERS);
+    }
+
+    @Override
+    public void close(String storeName, Options options) {
+        // Nothing is closed, because the other stores of the process still use the cache and the write buffers.
+    }
+}

@@ -1,0 +1,79 @@
+package io.hereabouts.tracker.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.Framing;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.processor.api.MockProcessorContext;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
+import org.junit.jupiter.api.Test;
+
+/** Tests the changes between two commits, which {@code TrackerDriver} cannot do because it commits every record. */
+class EntityStoreTest {
+
+    private static final int CACHE_BYTES = 10_000;
+
+    private final KeyValueStore<String, byte[]> stateStore = openStateStore();
+    private final EntityQuota quota = new EntityQuota(1_000, 1);
+    private final EntityStore store = new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last) -> {});
+
+    private static KeyValueStore<String, byte[]> openStateStore() {
+        var store = Stores.keyValueStoreBuilder(
+                        Stores.inMemoryKeyValueStore("entities"), Serdes.String(), Serdes.ByteArray())
+                .withLoggingDisabled()
+                .build();
+        store.init(new MockProcessorContext<Void, Void>().getStateStoreContext(), store);
+        return store;
+    }
+
+    private static TrackedEntity heardAt(long time) {
+        return new TrackedEntity(
+                time, "", null, List.of(), List.of(), List.of(), 0L, true, null, List.of(), List.of(), List.of());
+    }
+
+    private void put(String entity, long time) {
+        assertThat(store.put(entity, heardAt(time), store.get(entity) == null)).isTrue();
+    }
+
+    @Test
+    void shouldWriteOnlyTheLastChangeBeforeAFlush() {
+        for (int time = 1; time <= 100; time++) {
+            put("van/7", time);
+        }
+        assertThat(stateStore.get("van/7")).isNull();
+
+        store.flush();
+
+        assertThat(stateStore.get("van/7")).isEqualTo(Framing.encode(heardAt(100)));
+    }
+
+    @Test
+    void shouldWriteChangesThatDoNotFitIntoTheCache() {
+        for (int van = 0; van < 100; van++) {
+            put("van/" + van, van);
+        }
+
+        assertThat(stateStore.approximateNumEntries()).isGreaterThan(80);
+        for (int van = 0; van < 100; van++) {
+            assertThat(store.get("van/" + van)).isEqualTo(heardAt(van));
+        }
+    }
+
+    @Test
+    void shouldScanAndDeleteEntitiesThatAreNotFlushedYet() {
+        put("van/7", 1);
+        store.delete("van/7", null);
+        put("van/8", 2);
+
+        Map<String, TrackedEntity> scanned = new HashMap<>();
+        assertThat(store.scan("", scanned::put)).isNull();
+
+        assertThat(scanned).isEqualTo(Map.of("van/8", heardAt(2)));
+        assertThat(quota.entities()).isOne();
+    }
+}
