@@ -3,13 +3,13 @@ package io.hereabouts.cli.common;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.cli.launcher.WorldSource;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
 import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 
@@ -66,6 +66,6 @@ public final class Connections {
     public static WorldTarget target(StackSettings settings, Wiring wiring)
             throws FailedException, InvalidSettingsException, WorldUnavailableException {
         kafka(settings);
-        return WorldTarget.open(settings, wiring);
+        return wiring.worldTarget();
     }
 }

@@ -20,6 +20,7 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class EmbeddedStack implements AutoCloseable {
             step("Kafka topics", this::topics);
             step("rules", this::storeRulesFile);
             if (!entities.isEmpty()) {
-                step("import", () -> write(entities, settings));
+                step("import", () -> write(entities));
             }
             progress.accept("loading the world model");
             this.services = new Services(wiring, health, started);
@@ -292,8 +293,8 @@ public final class EmbeddedStack implements AutoCloseable {
         return file;
     }
 
-    private int write(List<PhysicalEntity> entities, StackSettings settings) throws WorldUnavailableException {
-        try (WorldTarget target = WorldTarget.open(settings, wiring)) {
+    private int write(List<PhysicalEntity> entities) throws WorldUnavailableException {
+        try (WorldTarget target = wiring.worldTarget()) {
             for (PhysicalEntity entity : entities) {
                 target.upsert(entity);
             }

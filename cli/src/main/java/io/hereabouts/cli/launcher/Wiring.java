@@ -22,7 +22,11 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.TrackerConfig;
 import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.EntityMirror;
 import io.hereabouts.world.postgis.PostgisConnection;
+import io.hereabouts.world.postgis.PostgisWorld;
+import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -97,6 +101,27 @@ public record Wiring(
 
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
         return EdgeConfig.of(id, settings, kafka);
+    }
+
+    /**
+     * Opens the selected world model for changes. The caller must close the target.
+     *
+     * @throws IllegalStateException if the system uses another world model
+     */
+    public WorldTarget worldTarget() throws WorldUnavailableException {
+        if (settings.world().kind() == StackSettings.Kind.MEMORY) {
+            WorldIdentity.MEMORY.register(this);
+            return WorldTarget.toKafka(kafka, topics);
+        }
+        EntityMirror.requirePartitions(kafka, topics);
+        PostgisWorld world = PostgisWorld.open(postgis, resolution);
+        try {
+            WorldIdentity.of(world).register(this);
+            return WorldTarget.toPostgis(world, kafka, topics);
+        } catch (WorldUnavailableException | RuntimeException e) {
+            world.close();
+            throw e;
+        }
     }
 
     /** Returns the history, which is in PostGIS if the world model is. The caller must close it. */

@@ -16,6 +16,7 @@ import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.feed.EntitiesFeed;
 import io.hereabouts.world.memory.InMemoryWorld;
 import io.hereabouts.world.postgis.PostgisWorld;
+import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
     private WorldSource(StackSettings settings, Wiring wiring, MeterRegistry metrics, Duration timeout)
             throws WorldUnavailableException, InterruptedException {
         if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
-            this.world = started.add(postgis(wiring));
+            this.world = started.add(PostgisWorld.open(wiring.postgis(), wiring.resolution()));
             this.feed = Optional.empty();
             this.dependencies = List.of(new Dependency("PostGIS at " + wiring.postgis(), this::databaseProblems));
             return;
@@ -87,10 +88,6 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
         return open(settings, wiring, new SimpleMeterRegistry(), timeout);
     }
 
-    static PostgisWorld postgis(Wiring wiring) throws WorldUnavailableException {
-        return PostgisWorld.open(wiring.postgis(), wiring.resolution());
-    }
-
     /** Returns the world model, which stays open until this object is closed. */
     public WorldModel world() {
         return world;
@@ -125,7 +122,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
      * because the next import would fence a writer that stayed open.
      */
     private void write(Wiring wiring, ChangeSet changes) throws WorldUnavailableException, InterruptedException {
-        try (WorldTarget target = WorldTarget.open(wiring.settings(), wiring)) {
+        try (WorldTarget target = wiring.worldTarget()) {
             target.apply(changes);
             target.finish();
         }

@@ -1,8 +1,8 @@
 package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Terminal;
-import io.hereabouts.cli.launcher.WorldImport;
 import io.hereabouts.world.importing.Feature;
+import io.hereabouts.world.writing.WorldImport;
 import java.io.PrintWriter;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;

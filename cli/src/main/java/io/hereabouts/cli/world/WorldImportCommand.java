@@ -8,15 +8,15 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.cli.launcher.WorldImport;
 import io.hereabouts.cli.launcher.WorldSource;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.importing.ImportScope;
 import io.hereabouts.world.importing.ImportSummary;
 import io.hereabouts.world.importing.SourceUnavailableException;
 import io.hereabouts.world.importing.WorldFile;
+import io.hereabouts.world.writing.WorldImport;
+import io.hereabouts.world.writing.WorldTarget;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -140,10 +140,6 @@ final class WorldImportCommand implements Callable<Integer> {
     }
 
     private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, ImportScope scope) throws Exception {
-        if (scope.withoutId() > 0) {
-            throw new FailedException(scope.withoutId()
-                    + " refused features have no id, so the missing entities are unknown; nothing is deleted");
-        }
         SortedSet<EntityId> missing;
         try (WorldSource world = Connections.world(settings, wiring)) {
             missing = WorldImport.missing(world.world(), scope);

@@ -1,7 +1,6 @@
 package io.hereabouts.perf.chaos;
 
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.chaos.Step.Part;
@@ -21,6 +20,7 @@ import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WallClock;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -172,7 +172,7 @@ final class ChaosStack implements AutoCloseable {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
             admin.create(wiring.topics().fixed());
         }
-        try (WorldTarget world = WorldTarget.open(wiring.settings(), wiring)) {
+        try (WorldTarget world = wiring.worldTarget()) {
             for (PhysicalEntity entity : city.entities()) {
                 world.upsert(entity);
             }

@@ -4,7 +4,6 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -21,6 +20,7 @@ import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -99,7 +99,7 @@ final class Churn implements AutoCloseable {
                 .forEach(entity -> streets.expandToInclude(entity.geometry().getEnvelopeInternal()));
         Wiring wiring = stack.wiring();
         try {
-            this.world = WorldTarget.open(wiring.settings(), wiring);
+            this.world = wiring.worldTarget();
         } catch (WorldUnavailableException e) {
             throw new MeasurementException("cannot open the world", e);
         }

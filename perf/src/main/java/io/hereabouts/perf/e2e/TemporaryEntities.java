@@ -1,10 +1,10 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
 import java.util.List;
 
 /**
@@ -46,7 +46,7 @@ final class TemporaryEntities implements AutoCloseable {
     }
 
     private void write() throws MeasurementException {
-        try (WorldTarget target = WorldTarget.open(fixture.settings(), fixture.wiring())) {
+        try (WorldTarget target = fixture.wiring().worldTarget()) {
             for (PhysicalEntity entity : entities) {
                 target.upsert(entity);
             }
@@ -65,7 +65,7 @@ final class TemporaryEntities implements AutoCloseable {
         // at once.
         boolean interrupted = Thread.interrupted();
         // A new writer is opened, because any other write to the world model would have fenced the earlier writer.
-        try (WorldTarget target = WorldTarget.open(fixture.settings(), fixture.wiring())) {
+        try (WorldTarget target = fixture.wiring().worldTarget()) {
             for (PhysicalEntity entity : entities) {
                 target.delete(entity.id());
             }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -13,6 +12,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.world.writing.WorldTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ class ChangingWorldIT {
             EntityId first = EntityId.of("sensor/a");
             EntityId second = ofSamePartition(first, cluster.topics.partitions());
             EmbeddedStack stack = cluster.startStack(List.of(ZONE, inside(first), outside(second)), worldSettings);
-            WorldTarget target = cluster.add(WorldTarget.open(cluster.settings(worldSettings), stack.wiring()));
+            WorldTarget target = cluster.add(stack.wiring().worldTarget());
             swap(stack, target, first, second);
             addMoveAndDelete(stack, target);
         }

@@ -1,11 +1,11 @@
 package io.hereabouts.system;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.cli.launcher.WorldTarget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.world.writing.WorldTarget;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class ZoneEdges implements AutoCloseable {
         cluster = new Cluster(directory);
         try {
             stack = cluster.startStack(entities());
-            world = cluster.add(WorldTarget.open(cluster.settings(), stack.wiring()));
+            world = cluster.add(stack.wiring().worldTarget());
             westPort = cluster.startEdge("west").port();
         } catch (Exception e) {
             cluster.close();

@@ -1,8 +1,9 @@
-package io.hereabouts.cli.launcher;
+package io.hereabouts.world.writing;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.feed.EntityMirror;
@@ -28,13 +29,18 @@ public abstract sealed class WorldTarget implements AutoCloseable {
 
     private WorldTarget() {}
 
-    /** Opens a target for the kind of world model that the settings select. */
-    public static WorldTarget open(StackSettings settings, Wiring wiring) throws WorldUnavailableException {
-        return settings.world().kind() == StackSettings.Kind.MEMORY ? new ToKafka(wiring) : new ToPostgis(wiring);
+    /** Opens a target for world models in memory, and fences any other writer. */
+    public static WorldTarget toKafka(KafkaConnection kafka, TopicCatalogue topics) {
+        return new ToKafka(WorldWriter.open(kafka, topics));
     }
 
-    /** Applies a change set atomically, which creates one world version. */
-    protected abstract void apply(ChangeSet changes) throws WorldUnavailableException;
+    /** Returns a target for a world model in PostGIS. Closing the target closes the world model. */
+    public static WorldTarget toPostgis(PostgisWorld world, KafkaConnection kafka, TopicCatalogue topics) {
+        return new ToPostgis(world, kafka, topics);
+    }
+
+    /** Applies a change set atomically, as one world version, ahead of any buffered changes. */
+    public abstract void apply(ChangeSet changes) throws WorldUnavailableException;
 
     /** Returns a target that discards all changes, for a dry run. */
     public static WorldTarget nowhere() {
@@ -80,7 +86,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
 
     private static final class Nowhere extends WorldTarget {
         @Override
-        protected void apply(ChangeSet changes) {}
+        public void apply(ChangeSet changes) {}
 
         @Override
         public void close() {}
@@ -89,13 +95,12 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     private static final class ToKafka extends WorldTarget {
         private final WorldWriter writer;
 
-        ToKafka(Wiring wiring) {
-            WorldIdentity.MEMORY.register(wiring);
-            this.writer = WorldWriter.open(wiring.kafka(), wiring.topics());
+        ToKafka(WorldWriter writer) {
+            this.writer = writer;
         }
 
         @Override
-        protected void apply(ChangeSet changes) {
+        public void apply(ChangeSet changes) {
             writer.apply(changes);
         }
 
@@ -106,24 +111,19 @@ public abstract sealed class WorldTarget implements AutoCloseable {
     }
 
     private static final class ToPostgis extends WorldTarget {
-        private final Wiring wiring;
+        private final KafkaConnection kafka;
+        private final TopicCatalogue topics;
         private final PostgisWorld world;
         private boolean mayHaveGrown;
 
-        ToPostgis(Wiring wiring) throws WorldUnavailableException {
-            EntityMirror.requirePartitions(wiring.kafka(), wiring.topics());
-            this.wiring = wiring;
-            this.world = WorldSource.postgis(wiring);
-            try {
-                WorldIdentity.of(world).register(wiring);
-            } catch (WorldUnavailableException | RuntimeException e) {
-                world.close();
-                throw e;
-            }
+        ToPostgis(PostgisWorld world, KafkaConnection kafka, TopicCatalogue topics) {
+            this.world = world;
+            this.kafka = kafka;
+            this.topics = topics;
         }
 
         @Override
-        protected void apply(ChangeSet changes) throws WorldUnavailableException {
+        public void apply(ChangeSet changes) throws WorldUnavailableException {
             world.apply(changes);
             mayHaveGrown |= !changes.upserts().isEmpty();
         }
@@ -135,7 +135,7 @@ public abstract sealed class WorldTarget implements AutoCloseable {
                 world.index();
                 mayHaveGrown = false;
             }
-            EntityMirror.sync(wiring.kafka(), wiring.topics(), world, acknowledged -> {});
+            EntityMirror.sync(kafka, topics, world, acknowledged -> {});
         }
 
         @Override

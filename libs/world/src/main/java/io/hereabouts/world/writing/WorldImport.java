@@ -1,4 +1,4 @@
-package io.hereabouts.cli.launcher;
+package io.hereabouts.world.writing;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.world.WorldModel;
@@ -87,8 +87,14 @@ public final class WorldImport {
     /**
      * Returns the ids of the entities that are in the world model and within the scope of an import, but were not in
      * the imported files.
+     *
+     * @throws IllegalStateException if a refused feature has no id, because that feature may describe any entity
      */
     public static SortedSet<EntityId> missing(WorldModel world, ImportScope scope) throws WorldUnavailableException {
+        if (scope.withoutId() > 0) {
+            throw new IllegalStateException(scope.withoutId()
+                    + " refused features have no id, so the missing entities are unknown; nothing is deleted");
+        }
         SortedSet<EntityId> missing = new TreeSet<>();
         world.scan(entity -> {
             if (scope.isMissing(entity)) {
