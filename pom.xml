@@ -553,8 +553,8 @@
         <it.tags/>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
-        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300 -Dhereabouts.sessions.seeds=6
-          -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
+        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300
+          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
       </properties>
       <build>
         <plugins>
@@ -713,10 +713,10 @@
           -Dhereabouts.resolver.descriptors=10000 -Dhereabouts.schemas.fuzz=1000000
           -Dhereabouts.failover.long=true -Dhereabouts.expansion.partitions=3,12,64
           -Dhereabouts.austin.positions=50000 -Dhereabouts.edge.kills=10
-          -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100 -Dhereabouts.sessions.seeds=6
+          -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
           -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300
-          -Dhereabouts.history.outage-seconds=300 -Dhereabouts.test.scale=4</test.jvm.args>
+          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

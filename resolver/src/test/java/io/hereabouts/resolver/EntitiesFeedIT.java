@@ -18,7 +18,6 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.ChangeSet;
@@ -161,7 +160,7 @@ class EntitiesFeedIT {
                 assertThat(feed.awaitReady(Duration.ofSeconds(30))).isTrue();
                 assertThat(world.version()).isEqualTo(begin);
                 List<Long> written = new ArrayList<>();
-                int swaps = Trials.scaled(50);
+                int swaps = 200;
                 Thread swapping = new Thread(() -> {
                     for (int i = 0; i < swaps; i++) {
                         written.add(writer.apply(i % 2 == 0 ? swapped(there, here) : swapped(here, there)));

@@ -9,7 +9,6 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 class OwnerSimulationTest {
 
-    private static final int SEEDS = Trials.scaled(15);
+    private static final int SEEDS = 60;
     private static final int CONTROL_SEEDS = 20;
     private static final int STEPS = 250;
     private static final String ENTITY = "car-1";

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.world.ChangeSet;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -119,9 +118,7 @@ class TrackerSimulationTest {
     private long lastOutageAt;
 
     static LongStream seeds() {
-        return LongStream.concat(
-                LongStream.rangeClosed(1, Trials.scaled(1)),
-                LongStream.of(Long.getLong("hereabouts.tracker.seed", new Random().nextLong())));
+        return LongStream.of(1, 2, 3, Long.getLong("hereabouts.tracker.seed", new Random().nextLong()));
     }
 
     @BeforeEach

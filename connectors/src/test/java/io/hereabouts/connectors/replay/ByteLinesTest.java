@@ -3,7 +3,6 @@ package io.hereabouts.connectors.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.testkit.fuzz.Trials;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -56,7 +55,7 @@ class ByteLinesTest {
     @Test
     void shouldAgreeWithSplitOnRandomLinesOfAnyLength() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
-        for (int i = 0; i < Trials.scaled(50); i++) {
+        for (int i = 0; i < 200; i++) {
             StringBuilder text = new StringBuilder();
             List<String> expected = new ArrayList<>();
             for (int n = random.nextInt(20); n > 0; n--) {

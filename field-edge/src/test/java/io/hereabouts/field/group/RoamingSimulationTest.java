@@ -9,7 +9,6 @@ import io.hereabouts.field.overlay.SimulatedGroup;
 import io.hereabouts.field.overlay.mft.Mft;
 import io.hereabouts.field.overlay.replicate.Replicate;
 import io.hereabouts.runtime.settings.StackSettings.OverlayProtocol;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class RoamingSimulationTest {
     private static final List<String> EDGES = List.of("a", "b", "c", "d");
-    private static final int SEEDS = Integer.getInteger("hereabouts.roaming.seeds", Trials.scaled(15));
+    private static final int SEEDS = Integer.getInteger("hereabouts.roaming.seeds", 60);
 
     @ParameterizedTest
     @EnumSource

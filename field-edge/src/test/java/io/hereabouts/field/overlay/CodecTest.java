@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.field.overlay.mft.Mft;
 import io.hereabouts.field.overlay.replicate.Replicate;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -38,7 +37,7 @@ class CodecTest {
                         : new Replicate(node.journal, node, node, random, 100));
         List.of(group.add("mft"), group.add("replicate")).forEach(node -> node.publish("a/b"));
         int refused = 0;
-        for (int i = 0; i < Trials.scaled(5_000); i++) {
+        for (int i = 0; i < 20_000; i++) {
             byte[] bytes = Codec.encode(MESSAGES.get(random.nextInt(MESSAGES.size())));
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             Message message;

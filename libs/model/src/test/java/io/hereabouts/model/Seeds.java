@@ -3,10 +3,10 @@ package io.hereabouts.model;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/** Provides the seeds of randomized tests. This module cannot use the test kit, which depends on it. */
+/** Provides the seeds of randomized tests. */
 public final class Seeds {
 
-    /** For {@code @MethodSource}: one seed, or four in {@code ./verify full}. */
+    /** For {@code @MethodSource}: the seeds 1 to 4. */
     public static final String FIXED = "io.hereabouts.model.Seeds#fixed";
 
     /** For {@code @MethodSource}: the fixed seeds and a random seed, which is printed. */
@@ -15,7 +15,7 @@ public final class Seeds {
     private Seeds() {}
 
     static LongStream fixed() {
-        return LongStream.rangeClosed(1, Integer.getInteger("hereabouts.test.scale", 1));
+        return LongStream.rangeClosed(1, 4);
     }
 
     static LongStream fixedAndRandom() {

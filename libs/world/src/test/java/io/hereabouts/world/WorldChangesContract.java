@@ -7,7 +7,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.GeometryFactory;
@@ -32,20 +33,20 @@ public abstract class WorldChangesContract {
     /** Returns a new, empty world model. */
     protected abstract WorldModel newWorld() throws Exception;
 
-    @Test
-    void shouldMeanTheSameUntilTheFootprintIsTouched() throws Exception {
-        compare(1, Trials.scaled(DESCRIPTORS / 4));
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldMeanTheSameUntilTheFootprintIsTouched(long seed) throws Exception {
+        compare(seed);
     }
 
     @Test
     void shouldMeanTheSameUntilTheFootprintIsTouchedForNewSeed() throws Exception {
         long seed = new Random().nextLong();
         System.out.println(getClass().getSimpleName() + " random seed " + seed);
-        // With fewer descriptors, an unlucky seed could cause too few differences.
-        compare(seed, DESCRIPTORS);
+        compare(seed);
     }
 
-    private void compare(long seed, int descriptorCount) throws Exception {
+    private void compare(long seed) throws Exception {
         RandomWorlds random = new RandomWorlds(seed);
         Random dice = new Random(seed);
         int spared = 0;
@@ -58,7 +59,7 @@ public abstract class WorldChangesContract {
             world.apply(first.build());
             List<NeighborhoodDescriptor> descriptors = new ArrayList<>();
             List<Resolution> before = new ArrayList<>();
-            for (int i = 0; i < descriptorCount; i++) {
+            for (int i = 0; i < DESCRIPTORS; i++) {
                 descriptors.add(random.descriptor(ENTITIES));
                 before.add(world.resolve(descriptors.get(i), UnknownReferences.LEAVE_OUT));
             }
@@ -75,7 +76,7 @@ public abstract class WorldChangesContract {
                             default -> ChangeSet.upsert(List.of(random.entity(dice.nextInt(ENTITIES))));
                         });
                 List<WorldChange> changes = changes(world, since);
-                for (int i = 0; i < descriptorCount; i++) {
+                for (int i = 0; i < DESCRIPTORS; i++) {
                     Resolution old = before.get(i);
                     Resolution now = world.resolve(descriptors.get(i), UnknownReferences.LEAVE_OUT);
                     boolean same =
@@ -93,10 +94,10 @@ public abstract class WorldChangesContract {
                 }
             }
         }
-        assertThat(different).as("changes that made a difference").isGreaterThan(descriptorCount);
+        assertThat(different).as("changes that made a difference").isGreaterThan(DESCRIPTORS);
         assertThat(spared)
-                .as("resolutions that a change did not touch, of %d", descriptorCount * CHANGES)
-                .isGreaterThan(descriptorCount * CHANGES / 10);
+                .as("resolutions that a change did not touch, of %d", DESCRIPTORS * CHANGES)
+                .isGreaterThan(DESCRIPTORS * CHANGES / 10);
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.geometry.PreparedReference;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.locationtech.jts.geom.util.AffineTransformation;
 
 final class WrappedGeometryTest {
 
-    private static final int PAIRS = Trials.scaled(500);
+    private static final int PAIRS = 2_000;
 
     @Test
     void shouldRelateAtTheAntimeridianAsAnywhereElse() {

@@ -29,7 +29,6 @@ import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -108,7 +107,7 @@ class GeofenceFanOutTest {
         Map<Subscription.Key, Subscription> all = new HashMap<>();
         Map<String, Location> places = new HashMap<>();
         int copies = 0;
-        for (int step = 0; step < Trials.scaled(1_200); step++) {
+        for (int step = 0; step < 4_000; step++) {
             String client = "c" + random.nextInt(150);
             double metres = Math.pow(10, random.nextDouble(3, 5.5));
             Geofence fence = Arrays.asList(null, new Geofence.Around(metres), new Circle(somewhere(), metres))
@@ -142,7 +141,7 @@ class GeofenceFanOutTest {
                     .containsExactlyInAnyOrderElementsOf(expected);
             copies += expected.size();
         }
-        assertThat(copies).isGreaterThan(Trials.scaled(1_000));
+        assertThat(copies).isGreaterThan(10_000);
     }
 
     private static boolean covers(@Nullable Geofence fence, @Nullable Location client, @Nullable Location location) {

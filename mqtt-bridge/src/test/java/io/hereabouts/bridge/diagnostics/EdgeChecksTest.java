@@ -22,7 +22,6 @@ import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +72,7 @@ class EdgeChecksTest {
         List<Long> handles = all.stream().map(Subscription::handle).distinct().toList();
 
         int copies = 0;
-        for (int i = 0; i < Trials.scaled(25); i++) {
+        for (int i = 0; i < 100; i++) {
             String entity = "bus-" + i;
             String payload = i % 10 == 0 ? "no JSON" : "{\"speed\": " + random.nextInt(100) + "}";
             Map<String, String> parameters = new HashMap<>(Map.of("topic", "a", "entity", entity, "payload", payload));
@@ -98,7 +97,7 @@ class EdgeChecksTest {
                             recipients.stream().map(Recipient::client).toList());
             copies += recipients.size();
         }
-        assertThat(copies).isBetween(Trials.scaled(250), Trials.scaled(2_500));
+        assertThat(copies).isBetween(1_000, 10_000);
     }
 
     @Test

@@ -20,7 +20,6 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.testkit.oracle.EventOracle;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
@@ -274,7 +273,7 @@ class EventsTest {
                             Objects.requireNonNull(table.areaOf(each)),
                             Objects.requireNonNull(each.constraint().detection())));
         }
-        for (int step = 0; step < Trials.scaled(1_500); step++) {
+        for (int step = 0; step < 5_000; step++) {
             int number = random.nextInt(200);
             String thing = "bus" + number;
             Location location = at(number * 15 + random.nextDouble(-300, 300), random.nextDouble(-300, 300));

@@ -16,7 +16,6 @@ import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HandOverSimulationTest {
 
-    private static final int STEPS = Trials.scaled(7_000);
+    private static final int STEPS = 20_000;
     private static final int MAX_SETTLING_STEPS = 2_000_000;
 
     /** The faults that a run may inject, in addition to lost connections and router failovers. */
@@ -64,7 +63,7 @@ class HandOverSimulationTest {
     static Stream<Arguments> runs() {
         return IntStream.range(
                         Integer.getInteger("hereabouts.sessions.seed", 0),
-                        Integer.getInteger("hereabouts.sessions.seeds", Faults.values().length))
+                        Integer.getInteger("hereabouts.sessions.seeds", 2 * Faults.values().length))
                 .mapToObj(seed -> Arguments.of(seed, Faults.values()[seed % Faults.values().length]));
     }
 

@@ -10,7 +10,6 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +39,7 @@ class FilterRegistrySimulationTest {
     static LongStream seeds() {
         long seed = Long.getLong("hereabouts.resolver.seed", new Random().nextLong());
         System.out.println("FilterRegistrySimulationTest: random seed " + seed);
-        return LongStream.concat(LongStream.rangeClosed(1, Trials.scaled(50)), LongStream.of(seed));
+        return LongStream.concat(LongStream.rangeClosed(1, 200), LongStream.of(seed));
     }
 
     @ParameterizedTest

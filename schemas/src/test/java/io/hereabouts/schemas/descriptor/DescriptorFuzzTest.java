@@ -10,7 +10,6 @@ import com.sun.management.ThreadMXBean;
 import io.hereabouts.model.entity.Utf16;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class DescriptorFuzzTest {
 
-    private static final int TEXTS = Integer.getInteger("hereabouts.schemas.fuzz", Trials.scaled(5_000));
+    private static final int TEXTS = Integer.getInteger("hereabouts.schemas.fuzz", 20_000);
     private static final long MOST_NANOS = 1_000_000_000;
     private static final long MOST_BYTES = 64 << 20;
     private static final int MOST_CHARACTERS = 400;

@@ -9,7 +9,6 @@ import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Reference;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -141,7 +140,7 @@ class DescriptorParserTest {
     void shouldRefuseCorruptTextWithNothingButARefusal() {
         SplittableRandom random = new SplittableRandom(23);
         int refused = 0;
-        for (int i = 0; i < Trials.scaled(2_000); i++) {
+        for (int i = 0; i < 8_000; i++) {
             StringBuilder text = new StringBuilder(RandomDescriptors.next(random));
             for (int n = random.nextInt(4); n > 0; n--) {
                 int at = random.nextInt(text.length());
@@ -159,7 +158,7 @@ class DescriptorParserTest {
                 refused++;
             }
         }
-        assertThat(refused).isBetween(Trials.scaled(750), Trials.scaled(1_950));
+        assertThat(refused).isBetween(3_000, 7_800);
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
@@ -214,7 +213,7 @@ class ContentFilterTest {
                 "(%s %s",
                 "dyn(%s) ? %s : 0");
         Set<ContentFilter.Verdict> seen = EnumSet.noneOf(ContentFilter.Verdict.class);
-        for (int i = 0; i < Trials.scaled(750); i++) {
+        for (int i = 0; i < 3_000; i++) {
             String expression = operands.get(random.nextInt(operands.size()));
             for (int depth = random.nextInt(1, 4); depth > 0; depth--) {
                 expression = String.format(

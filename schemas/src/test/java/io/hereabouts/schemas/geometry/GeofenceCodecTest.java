@@ -9,7 +9,6 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -154,7 +153,7 @@ class GeofenceCodecTest {
                 "(", ")", ",", " ", "-", "180", "90", "1e308", "1e-320", "0", "9", ".", "NaN", "EMPTY", "[", "{", "\"",
                 ";", "\u00e9");
         int kept = 0;
-        for (int i = 0; i < Trials.scaled(25_000); i++) {
+        for (int i = 0; i < 100_000; i++) {
             StringBuilder text = new StringBuilder(SAMPLES.get(random.nextInt(SAMPLES.size())));
             for (int edits = random.nextInt(1, 4); edits > 0; edits--) {
                 int at = random.nextInt(text.length());
@@ -170,7 +169,7 @@ class GeofenceCodecTest {
                         .isEqualTo(stored);
             }
         }
-        assertThat(kept).isGreaterThan(Trials.scaled(250));
+        assertThat(kept).isGreaterThan(1_000);
     }
 
     private static <T> @Nullable T orRefused(Supplier<T> read) {

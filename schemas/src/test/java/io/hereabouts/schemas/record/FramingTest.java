@@ -7,7 +7,6 @@ import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +60,7 @@ class FramingTest {
     void shouldAnswerGarbageWithNothingButUndecodable(int kind) {
         SplittableRandom random = new SplittableRandom(200 + kind);
         int undecodable = 0;
-        for (int i = 0; i < Trials.scaled(1_500); i++) {
+        for (int i = 0; i < 6_000; i++) {
             byte[] bytes;
             if (random.nextBoolean()) {
                 bytes = new byte[random.nextInt(60)];

@@ -26,7 +26,6 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
-import io.hereabouts.testkit.fuzz.Trials;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -306,7 +305,7 @@ class GeofenceIT {
         MqttTestClient car = subscriber("car", "geofence", "AROUND (500)");
         Random random = new Random(1);
         double lon = 0;
-        for (int i = 0; i < Trials.scaled(30); i++) {
+        for (int i = 0; i < 100; i++) {
             // Every tenth move leaves the current region.
             lon = i % 10 == 0 ? random.nextDouble(-179, 179) : lon + 0.02;
             move(car, "POINT (" + lon + " 50)");

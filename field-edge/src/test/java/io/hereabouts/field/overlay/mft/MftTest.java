@@ -8,7 +8,6 @@ import io.hereabouts.field.overlay.Message;
 import io.hereabouts.field.overlay.Message.Stamp;
 import io.hereabouts.field.overlay.SimulatedGroup;
 import io.hereabouts.field.overlay.SimulatedGroup.Node;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -261,6 +260,6 @@ class MftTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Trials.scaled(8));
+        return IntStream.range(0, 25);
     }
 }

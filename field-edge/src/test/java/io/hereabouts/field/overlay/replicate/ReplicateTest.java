@@ -7,7 +7,6 @@ import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.field.overlay.SimulatedGroup;
 import io.hereabouts.field.overlay.SimulatedGroup.Node;
 import io.hereabouts.field.overlay.VersionVector;
-import io.hereabouts.testkit.fuzz.Trials;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +76,7 @@ class ReplicateTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Trials.scaled(8));
+        return IntStream.range(0, 25);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EntityTableTest {
 
     private static final int ENTITIES = 12_000;
-    private static final int WRITES = 100;
+    private static final int WRITES = 250;
 
     @ParameterizedTest
     @MethodSource(Seeds.FIXED_AND_RANDOM)

@@ -26,7 +26,7 @@ class CategoryIndexTest {
     private static final GeometryFactory GEOMETRIES = new GeometryFactory();
 
     @ParameterizedTest
-    @CsvSource({"1, 0, 300", "2, 50, 300", "3, 2000, 600", "4, 8000, 1000"})
+    @CsvSource({"1, 0, 300", "2, 50, 300", "3, 2000, 600", "4, 20000, 1500"})
     void shouldFindWhatLookingThroughAllFinds(long seed, int first, int changes) {
         Random random = new Random(seed);
         List<PhysicalEntity> all = new ArrayList<>();
