@@ -48,7 +48,7 @@ public final class DamagedStores {
                     verify(task);
                 } catch (RocksDBException | IOException | IllegalArgumentException e) {
                     LOG.warn(
-                            "The state store in {} is damaged, so the tracker rebuilds it from its changelog: {}",
+                            "The state store in {} is unreadable, so the tracker rebuilds it from its changelog: {}",
                             task,
                             e.toString());
                     Utils.delete(task.toFile());
@@ -73,6 +73,9 @@ public final class DamagedStores {
                     .toList();
             if (families.isEmpty()) {
                 throw new IOException("the file CURRENT names no readable MANIFEST");
+            }
+            if (families.size() > 1) {
+                throw new IOException("a newer Kafka Streams has added a column family, as in Hereabouts 3.0.0");
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles)) {

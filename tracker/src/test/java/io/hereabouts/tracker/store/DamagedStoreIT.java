@@ -1,11 +1,14 @@
 package io.hereabouts.tracker.store;
 
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TransactionInspector;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
@@ -31,6 +34,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Damages the state store of each partition in another way, and checks that a restarted tracker has all entities. */
 class DamagedStoreIT {
@@ -42,7 +48,7 @@ class DamagedStoreIT {
     void shouldRebuildDamagedStoresFromTheChangelog(@TempDir Path directory) throws Exception {
         try (TestKafka shared = TestKafka.shared()) {
             Map<String, String> settings =
-                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "8", "data", directory.toString());
+                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "9", "data", directory.toString());
             TrackerConfig config = TrackerConfig.of(
                     Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to(shared.bootstrapServers()));
             publishEntities(config);
@@ -58,11 +64,38 @@ class DamagedStoreIT {
                 return bytes;
             });
             Files.delete(files(tasks.resolve("0_5"), ".sst").get(0));
-            Files.write(tasks.resolve("0_6/.checkpoint"), GARBAGE);
+            change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
+            addColumnFamilyOfKafkaStreams43(
+                    tasks.resolve("0_8/rocksdb/" + TopicCatalogue.TRACKER_STORE));
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
 
             runUntilAllEntitiesAreStored(config);
             assertThat(intact).as("an intact store is kept").exists();
+        }
+    }
+
+    private static void addColumnFamilyOfKafkaStreams43(Path store) throws RocksDBException {
+        try (RocksDB database = RocksDB.open(store.toString())) {
+            database.createColumnFamily(new ColumnFamilyDescriptor("offsets".getBytes(StandardCharsets.UTF_8)))
+                    .close();
+        }
+    }
+
+    /** Checks the files and names of Kafka Streams on which {@code LocalState} relies. They are not public API. */
+    private static void assertInternalsOfRunningStreams(TrackerConfig config) throws Exception {
+        String group = config.topics().trackerGroup();
+        Path tasks = config.stateDirectory().resolve(group);
+        assertThat(tasks.resolve("0_7/.checkpoint"))
+                .as("a checkpoint would keep uncommitted state after a crash (KAFKA-20685)")
+                .doesNotExist();
+        String process = new ObjectMapper()
+                .readTree(tasks.resolve("kafka-streams-process-metadata").toFile())
+                .path("processId")
+                .asText();
+        try (var transactions = new TransactionInspector(config.kafka(), "test", config.topics())) {
+            assertThat(transactions.exists(group + "-" + process + "-1"))
+                    .as("the transactional id of the first stream thread")
+                    .isTrue();
         }
     }
 
@@ -98,6 +131,7 @@ class DamagedStoreIT {
                 assertThat(metrics.get("hereabouts.tracker.entities").gauge().value())
                         .isEqualTo(ENTITIES);
             });
+            assertInternalsOfRunningStreams(config);
         }
     }
 
