@@ -619,7 +619,6 @@
                       <licenseMerge>EPL-2.0 | EPL 2.0 | Eclipse Public License - v 2.0 | Eclipse Public License, Version 2.0</licenseMerge>
                       <licenseMerge>GPL-2.0-only | GNU General Public License, version 2</licenseMerge>
                       <licenseMerge>GPL-2.0-only WITH Classpath-exception-2.0 | GPL2 w/ CPE</licenseMerge>
-                      <licenseMerge>LGPL-2.1-only | LGPL 2.1</licenseMerge>
                       <licenseMerge>LGPL-3.0-only | GNU General Lesser Public License (LGPL) version 3.0</licenseMerge>
                       <licenseMerge>MIT | The MIT License | SPDX-License-Identifier: MIT | Bouncy Castle Licence</licenseMerge>
                     </licenseMerges>

@@ -15,10 +15,14 @@ import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,7 @@ class UpgradeIT {
 
     private final int mqttPort = Ports.free();
     private final int consolePort = Ports.free();
+    private final int kafkaPort = Ports.free();
 
     @TempDir
     Path home;
@@ -70,8 +75,42 @@ class UpgradeIT {
     }
 
     @Test
-    void shouldUpgradeOneProcessWithItsEmbeddedKafka() throws Exception {
-        upgrade("One process", "kafka.port=" + Ports.free());
+    void shouldRefuseTheOldKafkaDirectoryAndKeepEverythingUnderAnOwnKafka() throws Exception {
+        runOldVersion("kafka.port=" + kafkaPort);
+        Map<Path, String> before = describeData();
+
+        try (var up = new ShellCommand("hereabouts up --config hereabouts.properties", home, environment())) {
+            assertThat(up.awaitExit()).as("%s", up).isOne();
+            assertThat(up.output()).contains("was written by a newer Kafka", "upgrading.md");
+        }
+        assertThat(describeData()).isEqualTo(before);
+
+        Files.writeString(
+                home.resolve("kafka-logback.xml"),
+                """
+                <configuration>
+                  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                    <encoder><pattern>%msg%n</pattern></encoder>
+                  </appender>
+                  <logger name="kafka.server.KafkaRaftServer" level="INFO"/>
+                  <root level="WARN"><appender-ref ref="out"/></root>
+                </configuration>
+                """);
+        install("kafka-server-start.sh", OLD_JARS + "/*", "kafka.Kafka");
+        follow("Keep everything under your own Kafka", this::assertStateContinues);
+    }
+
+    @Test
+    void shouldCarryOverTheWorldModelTheRulesAndTheHistory() throws Exception {
+        runOldVersion("kafka.port=" + kafkaPort);
+
+        follow("Carry over the world model, the rules and the history", () -> {
+            awaitAnswer("/api/entities/site/13", "Treptow warehouse");
+            try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device")) {
+                device.publish("fleet/7", AT_LEAST_ONCE, AT_SITE_13);
+            }
+            assertHistoryContinues();
+        });
     }
 
     @Test
@@ -79,8 +118,7 @@ class UpgradeIT {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         Path password = Files.writeString(home.resolve("password"), database.password());
         try (TestKafka kafka = TestKafka.shared()) {
-            upgrade(
-                    "Separate processes",
+            runOldVersion(
                     """
                     kafka.bootstrap-servers=%s
                     topics.prefix=%s
@@ -95,12 +133,13 @@ class UpgradeIT {
                                     database.url(),
                                     database.user(),
                                     password));
+            follow("Separate processes", this::assertStateContinues);
         }
     }
 
-    private void upgrade(String section, String storageSettings) throws Exception {
+    private void runOldVersion(String storageSettings) throws Exception {
         writeOldConfiguration(storageSettings);
-        install(OLD_JARS + "/*");
+        install("hereabouts", OLD_JARS + "/*", Hereabouts.class.getName());
         assertThat(ShellCommand.run("hereabouts --version", home, environment()))
                 .contains("hereabouts 3.0.0");
         try (var old = new ShellCommand(
@@ -108,15 +147,37 @@ class UpgradeIT {
             await().atMost(TIMEOUT).until(() -> !old.isAlive() || old.output().contains("console: "));
             assertThat(old.isAlive()).as("%s", old).isTrue();
             createState();
+            follow("Export", () -> {});
             assertThat(old.terminate()).as("%s", old).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
         }
 
-        install(System.getProperty("java.class.path"));
-        Files.writeString(home.resolve("steps.md"), section("Stop and back up") + section(section) + "## End");
+        install("hereabouts", System.getProperty("java.class.path"), Hereabouts.class.getName());
+        follow("Stop and back up", () -> {});
+    }
+
+    /** Runs the commands of a section with free ports for Kafka, and then the check while their servers still run. */
+    private void follow(String heading, Runnable check) throws Exception {
+        String steps = section(heading).replace(":9092", ":" + kafkaPort).replace(":9093", ":" + Ports.free());
+        Files.writeString(home.resolve("steps.md"), steps + "## End");
         try (Walkthrough reader = new Walkthrough(home, "steps.md", environment())) {
             reader.followUntil("## End");
-            assertStateContinues();
+            check.run();
         }
+    }
+
+    /** Returns the permissions, the modification time and a checksum of everything in the data directory. */
+    private Map<Path, String> describeData() throws IOException {
+        Map<Path, String> described = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(home.resolve("data"))) {
+            for (Path file : files.toList()) {
+                int checksum = Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file));
+                described.put(
+                        file,
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + " "
+                                + Files.getLastModifiedTime(file) + " " + checksum);
+            }
+        }
+        return described;
     }
 
     private void writeOldConfiguration(String storageSettings) throws IOException {
@@ -135,6 +196,7 @@ class UpgradeIT {
                 """
                 publish: [{topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}]
                 collections: {customers: {topic: 'fleet/#', geofences: {stages: [{categories: [site]}]}, distance: 50}}
+                history: {fleet: {topic: 'fleet/#'}}
                 """);
     }
 
@@ -173,6 +235,7 @@ class UpgradeIT {
             });
         }
         awaitAnswer("/api/history/visits?entity=van/7", "site/12");
+        awaitAnswer("/api/history/track/van/7", "52.4868");
     }
 
     private void assertStateContinues() {
@@ -198,7 +261,12 @@ class UpgradeIT {
                         .containsExactly(EVENTS + "enter/site/12", EVENTS + "exit/site/12", EVENTS + "enter/site/13");
             });
         }
+        assertHistoryContinues();
+    }
+
+    private void assertHistoryContinues() {
         awaitAnswer("/api/history/visits?entity=van/7", "site/12", "site/13");
+        awaitAnswer("/api/history/track/van/7", "52.4868", "52.4937");
     }
 
     private void awaitAnswer(String request, String... parts) {
@@ -207,16 +275,16 @@ class UpgradeIT {
                         assertThat(new Http(consolePort).get(request).body()).contains(parts));
     }
 
-    /** Makes the command {@code hereabouts} run the version that is on this class path. */
-    private void install(String classPath) throws IOException {
+    /** Puts a command on the path. The first word of its name selects the configuration of Logback. */
+    private void install(String command, String classPath, String mainClass) throws IOException {
         Path script = Files.writeString(
-                home.resolve("hereabouts"),
+                home.resolve(command),
                 """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \\
-                    -Dlogback.configurationFile=hereabouts-logback.xml -cp '%s' io.hereabouts.cli.Hereabouts "$@"
+                    -Dlogback.configurationFile=%s-logback.xml -cp '%s' %s "$@"
                 """
-                        .formatted(classPath));
+                        .formatted(command.replaceFirst("-.*", ""), classPath, mainClass));
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 
@@ -228,6 +296,6 @@ class UpgradeIT {
         String page = Files.readString(ROOT.resolve("docs/guides/upgrading.md"));
         assertThat(page).contains("## " + heading);
         int start = page.indexOf("## " + heading);
-        return page.substring(start, page.indexOf("\n## ", start) + 1);
+        return page.substring(start, page.indexOf("\n##", start) + 1);
     }
 }
