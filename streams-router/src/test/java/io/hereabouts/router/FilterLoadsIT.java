@@ -15,14 +15,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that partitions of {@code filters} are read ahead of their takeover, and that a load still includes everything
  * written before the takeover.
  */
-@Tag("slow")
 class FilterLoadsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);

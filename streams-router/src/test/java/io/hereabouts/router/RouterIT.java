@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -457,6 +458,9 @@ class RouterIT {
                         .as("to be loaded, while it was loaded")
                         .isPositive();
                 assertThat(remaining(meters)).isZero();
+                await().atMost(SOON).untilAsserted(() -> assertThat(
+                                meters.get("hereabouts.router.lag").gauge().value())
+                        .isZero());
             }
         }
     }

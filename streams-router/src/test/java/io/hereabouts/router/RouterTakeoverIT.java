@@ -119,7 +119,6 @@ class RouterTakeoverIT {
      * meanwhile.
      */
     @Test
-    @Tag("chaos")
     void shouldReportWhatIsAppliedAgainAfterAFormerOwnerAnnouncedItself() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "late.", 1, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
@@ -154,7 +153,6 @@ class RouterTakeoverIT {
 
     /** Simulates a partition expansion that ends before the router has loaded all partitions. */
     @Test
-    @Tag("chaos")
     void shouldLeavePublicationsUntilItIsResumedAndThenUntilTheirPartitionIsLoaded() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(broker.prefix() + "paused.", 3, (short) 1, Duration.ofHours(1));
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {

@@ -167,6 +167,9 @@ class AdministrationIT {
         assertThat(get("subscriptions").findValuesAsText("client")).containsSubsequence("bus/0", "bus/3");
         assertThat(get("edges").at("/fieldEdges/0/id").asText()).isEqualTo("ferry");
         assertThat(get("routers").at("/routers/0/partitions").asInt()).isEqualTo(2);
+        assertThat(get("routers").at("/routers/0/id").asText())
+                .as("the process id of Kafka Streams, without the name of a thread")
+                .matches(".*router-[0-9a-f-]{36}");
         assertThat(status(console, "GET /api/clients?limit=-1", "root")).isEqualTo(400);
         assertThat(new Http(secondHttp).metrics())
                 .containsKeys("hereabouts_edge_connections{edge=\"b\"}", "hereabouts_edge_sessions{edge=\"b\"}");
