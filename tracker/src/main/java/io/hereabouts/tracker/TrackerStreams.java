@@ -10,6 +10,7 @@ import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.store.DamagedStores;
 import io.hereabouts.tracker.time.HeartbeatClock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final TopicCatalogue topics;
+    private final Path directory;
     private final HeartbeatClock clock;
     private final EntityQuota quota;
     private final KafkaStreams streams;
@@ -47,6 +49,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             HeartbeatClock clock,
             TrackerMetrics metrics) {
         this.topics = topics;
+        this.directory = config.stateDirectory().resolve(topics.trackerGroup());
         this.clock = clock;
         this.quota = new EntityQuota(config.maxEntities(), topics.partitions());
         ThreadLocal<Commits> commits = ThreadLocal.withInitial(Commits::new);
@@ -69,7 +72,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
         });
         try {
             // KafkaStreams has locked the directory, and opens no store before it is started.
-            DamagedStores.deleteIn(config.stateDirectory().resolve(topics.trackerGroup()));
+            DamagedStores.deleteIn(directory);
             streams.start();
         } catch (RuntimeException e) {
             close();
@@ -129,7 +132,9 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
     public void close() {
         CloseOptions options = CloseOptions.timeout(CLOSE_TIMEOUT)
                 .withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP);
-        if (!streams.close(options)) {
+        if (streams.close(options)) {
+            DamagedStores.markClosed(directory);
+        } else {
             LOG.warn("The tracker's stream threads did not stop within {} s", CLOSE_TIMEOUT.toSeconds());
         }
         clock.close();

@@ -29,6 +29,9 @@ public final class DamagedStores {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedStores.class);
 
+    /** This file exists while Kafka Streams has the stores open, and therefore also after a crash. */
+    private static final String OPEN = "stores-open";
+
     static {
         RocksDB.loadLibrary();
     }
@@ -39,11 +42,19 @@ public final class DamagedStores {
      * Verifies the checksums of all stores of an application, and deletes the directory of each task whose store cannot
      * be read. The caller must hold Kafka Streams' lock on the directory, and no store may be open.
      *
+     * <p>Deletes all stores unless {@link #markClosed} has followed the previous call. After a crash, Kafka Streams would
+     * keep the stores of standby tasks, although a power cut can have truncated their changelog.
+     *
      * @throws ProcessorStateException if a directory cannot be listed or deleted
      */
     public static void deleteIn(Path application) {
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(application, "[0-9]*_[0-9]*")) {
+            boolean hasCrashed = !application.resolve(OPEN).toFile().createNewFile();
             for (Path task : tasks) {
+                if (hasCrashed) {
+                    Utils.delete(task.toFile());
+                    continue;
+                }
                 try {
                     verify(task);
                 } catch (RocksDBException | IOException | IllegalArgumentException e) {
@@ -57,6 +68,11 @@ public final class DamagedStores {
         } catch (IOException e) {
             throw new ProcessorStateException("Failed to delete the damaged state stores in " + application, e);
         }
+    }
+
+    /** Notes that Kafka Streams has closed the stores. If that fails, the next start only rebuilds them. */
+    public static void markClosed(Path application) {
+        var unused = application.resolve(OPEN).toFile().delete();
     }
 
     private static void verify(Path task) throws RocksDBException, IOException {

@@ -69,7 +69,7 @@ public final class LocalState implements AutoCloseable {
         return false;
     }
 
-    /** Notes the ends of the changelog after a clean stop. After a crash, Kafka Streams discards the stores anyway. */
+    /** Notes the ends of the changelog after a clean stop. After a crash, {@link DamagedStores} deletes all stores. */
     public void saveChangelogEnds(TopicCatalogue topics) {
         try {
             List<End> ends = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.store;
 
-import io.hereabouts.schemas.kafka.TopicCatalogue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +12,7 @@ import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.tracker.TrackerConfig;
@@ -65,12 +65,16 @@ class DamagedStoreIT {
             });
             Files.delete(files(tasks.resolve("0_5"), ".sst").get(0));
             change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
-            addColumnFamilyOfKafkaStreams43(
-                    tasks.resolve("0_8/rocksdb/" + TopicCatalogue.TRACKER_STORE));
+            addColumnFamilyOfKafkaStreams43(tasks.resolve("0_8/rocksdb/" + TopicCatalogue.TRACKER_STORE));
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
 
             runUntilAllEntitiesAreStored(config);
             assertThat(intact).as("an intact store is kept").exists();
+
+            Files.createFile(tasks.resolve("stores-open"));
+            runUntilAllEntitiesAreStored(config);
+
+            assertThat(intact).as("no store is kept after a crash").doesNotExist();
         }
     }
 
@@ -85,6 +89,7 @@ class DamagedStoreIT {
     private static void assertInternalsOfRunningStreams(TrackerConfig config) throws Exception {
         String group = config.topics().trackerGroup();
         Path tasks = config.stateDirectory().resolve(group);
+        assertThat(tasks.resolve("stores-open")).exists();
         assertThat(tasks.resolve("0_7/.checkpoint"))
                 .as("a checkpoint would keep uncommitted state after a crash (KAFKA-20685)")
                 .doesNotExist();
