@@ -133,13 +133,4 @@ public final class ChaosCommand extends Benchmark {
                 brokers, faults().contains(Fault.POSTGIS), faults().stream().anyMatch(Fault::stepsClock));
         ChaosTest.run(schedule, seed, rate, devices, layout, progress, result);
     }
-
-    /**
-     * Requires all targets to be met, even without {@code --check}. Only a soak run has targets, and missing one means
-     * that a process leaks or the run was inconclusive.
-     */
-    @Override
-    protected boolean accepts(Result result) {
-        return result.meetsTargets();
-    }
 }

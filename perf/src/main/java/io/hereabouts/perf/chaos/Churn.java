@@ -10,10 +10,10 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.city.SeededCity;
@@ -252,15 +252,15 @@ final class Churn implements AutoCloseable {
     void report(Result.Builder result) {
         result.figure(Measurement.single("churn, clients and world versions", "", (double) rounds.get()))
                 .figure(Measurement.single("churn, received", "copies", (double) received.get()))
-                .target(failedRounds(failures.get(), rounds.get()));
+                .limit(failedRounds(failures.get(), rounds.get()));
     }
 
     /**
-     * Returns the target that at most 1 % of the rounds fail. The target is also missed if there was no round at all.
+     * Returns the limit of 1 % for the rounds that fail. The limit is also exceeded if there was no round at all.
      */
-    static Target failedRounds(long failed, long succeeded) {
+    static Limit failedRounds(long failed, long succeeded) {
         double percent = failed + succeeded == 0 ? 100 : 100.0 * failed / (failed + succeeded);
-        return new Target("churn, failed rounds", "%", MAX_FAILED_PERCENT, percent);
+        return new Limit("churn, failed rounds", "%", MAX_FAILED_PERCENT, percent);
     }
 
     @Override

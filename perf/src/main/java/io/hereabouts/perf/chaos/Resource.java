@@ -1,7 +1,7 @@
 package io.hereabouts.perf.chaos;
 
+import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
-import io.hereabouts.perf.harness.Target;
 import java.util.List;
 import java.util.Locale;
 
@@ -45,20 +45,20 @@ enum Resource {
     }
 
     /**
-     * Returns the target that a process's use of this resource levels off. The measured value is the median of the last
+     * Returns the limit for the growth of this resource in a process. The measured value is the median of the last
      * third of the samples minus the median of the middle third. The first third is ignored, because caches and logs
      * fill during that time.
      *
      * @param samples at least three values, taken at even intervals
      */
-    Target growth(String process, List<Double> samples) {
+    Limit growth(String process, List<Double> samples) {
         int end = samples.size();
         int third = end / 3;
         double middle = new Measurement(title, unit, samples.subList(end - 2 * third, end - third)).median();
         double last = new Measurement(title, unit, samples.subList(end - third, end)).median();
         boolean isStrict = this == HEAP && (process.startsWith("edge") || process.startsWith("router"));
         double allowed = isStrict ? STRICT_HEAP_GROWTH : Math.max(noise, tolerance * middle);
-        return new Target(process + ", growth of " + title, unit, allowed, last - middle);
+        return new Limit(process + ", growth of " + title, unit, allowed, last - middle);
     }
 
     @Override

@@ -60,7 +60,7 @@ final class ResourceSamples {
     }
 
     /**
-     * Adds a graph for each resource to the result, and a figure and a growth target for each resource and process.
+     * Adds a graph for each resource to the result, and a figure and a growth limit for each resource and process.
      * With fewer than three samples, adds a violated invariant instead.
      */
     void report(Result.Builder result) {
@@ -74,7 +74,7 @@ final class ResourceSamples {
                 result.figure(new Measurement(process + ", " + resource.title(), resource.unit(), samples));
                 // The console's disk holds the history, which is meant to grow.
                 if (resource != Resource.DISK || !process.equals(Step.Kind.CONSOLE.toString())) {
-                    result.target(resource.growth(process, samples));
+                    result.limit(resource.growth(process, samples));
                 }
                 lines.add(new Graph.Line(process, minutes, samples));
             });

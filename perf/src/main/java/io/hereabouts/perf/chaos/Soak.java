@@ -1,11 +1,11 @@
 package io.hereabouts.perf.chaos;
 
 import io.hereabouts.bridge.runtime.CacheBounds;
+import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.PublishLoop;
 import java.time.Duration;
@@ -93,7 +93,7 @@ final class Soak {
     }
 
     /**
-     * Starts a stack, keeps it under load for the duration, adds figures, invariants and targets to the result, and
+     * Starts a stack, keeps it under load for the duration, adds figures, invariants and limits to the result, and
      * stops the stack.
      *
      * @param rate publications per second
@@ -196,9 +196,9 @@ final class Soak {
                 .mapToDouble(rounds -> rounds == 0 ? 100 : 0)
                 .average()
                 .orElse(100);
-        result.target(new Target("periods without churn", "%", MAX_IDLE_PERCENT, idle));
+        result.limit(new Limit("periods without churn", "%", MAX_IDLE_PERCENT, idle));
         double missing = (double) Math.max(0, MIN_ROUNDS - churn.rounds());
-        result.target(new Target("rounds missing for a conclusive run", "", 0, missing));
+        result.limit(new Limit("rounds missing for a conclusive run", "", 0, missing));
         samples.report(result);
     }
 }

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /**
  * The brokers that a benchmark compares the stack with: a Mosquitto that runs until {@link #close}, and the running
  * brokers that the user has named. A named broker may be another Hereabouts, so every baseline gets the same warm-up as
- * the stack. Targets refer only to Mosquitto.
+ * the stack.
  */
 record Baselines(Mosquitto mosquitto, List<Broker> named) implements AutoCloseable {
 

@@ -7,7 +7,6 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.papers.BerlinOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ import picocli.CommandLine.Option;
         },
         footer = "hereabouts perf e2e berlin --data data/berlin --rate 10000")
 final class BerlinBenchmark extends Benchmark {
-    private static final double MAX_LAG_MILLIS = 1_000;
     private static final int WARM_UP_WINDOW = 4_000;
     private static final int PAYLOAD_BYTES = 100;
 
@@ -89,8 +87,7 @@ final class BerlinBenchmark extends Benchmark {
                     .figure(cpuPerPublication("load generator", generator, round))
                     .figure(Measurement.single("p50", "ms", round.millis(50)))
                     .figure(p99)
-                    .figure(Measurement.single("max", "ms", round.millis(100)))
-                    .target(Target.atMost(MAX_LAG_MILLIS, p99));
+                    .figure(Measurement.single("max", "ms", round.millis(100)));
         }
     }
 

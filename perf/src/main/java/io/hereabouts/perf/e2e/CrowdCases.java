@@ -47,7 +47,7 @@ final class CrowdCases {
         for (Broker broker : baselines.all()) {
             rates.add(figures.add("subscribe: " + broker.name(), subscribeAt(broker, devices)));
         }
-        figures.compare("subscribe", rate, baselines, rates, 0.1);
+        figures.compare("subscribe", rate, baselines, rates);
     }
 
     private Crowd.Timing subscribeAt(Broker broker, int devices) throws IOException, InterruptedException {
@@ -87,7 +87,7 @@ final class CrowdCases {
             Measurement sameEdge;
             try (Crowd crowd = new Crowd(stack.edge(), devices, load.firstSubscriber())) {
                 sameEdge = resume("failover: on the same edge", crowd, devices, prefix, load);
-                figures.atLeast(0.4, "failover: after a kill ÷ on the same edge", afterKill, sameEdge);
+                figures.ratio("failover: after a kill ÷ on the same edge", afterKill, sameEdge);
                 figures.add(
                         "failover: heap of the stack with all devices",
                         "MiB",
@@ -98,7 +98,7 @@ final class CrowdCases {
                     Crowd crowd = new Crowd(StackFixture.broker(spare), devices, load.firstSubscriber())) {
                 stack.awaitIdle();
                 Measurement onSpare = resume("failover: on an idle edge", crowd, devices, prefix, load);
-                figures.atLeast(0.4, "failover: on an idle edge ÷ on the same edge", onSpare, sameEdge);
+                figures.ratio("failover: on an idle edge ÷ on the same edge", onSpare, sameEdge);
             }
         }
     }

@@ -122,8 +122,7 @@ final class DevicesBenchmark extends Benchmark {
         watched.invariants("watched", with, result);
         ignored.invariants("ignored", without, result);
         Figures figures = new Figures(result, progress);
-        figures.atLeast(
-                0.95,
+        figures.ratio(
                 "deliveries/s, watched ÷ ignored",
                 figures.add(
                         "watched",

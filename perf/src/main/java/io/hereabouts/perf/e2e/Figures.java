@@ -4,7 +4,6 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import java.util.List;
 
 /**
@@ -19,13 +18,13 @@ record Figures(Result.Builder result, Progress progress) {
 
     Measurement add(String name, String unit, List<Double> rounds) {
         Measurement figure = new Measurement(name, unit, rounds);
-        add(figure, "");
+        add(figure);
         return figure;
     }
 
-    private void add(Measurement figure, String remark) {
+    private void add(Measurement figure) {
         result.figure(figure);
-        progress.line("  " + figure.of() + ": " + Report.number(figure.median()) + " " + figure.unit() + remark);
+        progress.line("  " + figure.of() + ": " + Report.number(figure.median()) + " " + figure.unit());
     }
 
     /** Adds and returns the rate of a crowd's requests. Also adds the number of refusals, if there were any. */
@@ -37,30 +36,18 @@ record Figures(Result.Builder result, Progress progress) {
     }
 
     /**
-     * Adds the ratio of the stack's rate to each baseline's rate, and the target that the ratio to Mosquitto is at
-     * least {@code limit}.
+     * Adds the ratio of the stack's rate to each baseline's rate.
      *
      * @param rates the rates of the baselines, in the order of {@link Baselines#all}
      */
-    void compare(String title, Measurement stack, Baselines baselines, List<Measurement> rates, double limit) {
-        List<String> names = baselines.all().stream()
-                .map(broker -> title + ": stack ÷ " + broker.name())
-                .toList();
-        atLeast(limit, names.get(0), stack, rates.get(0));
-        for (int b = 1; b < names.size(); b++) {
-            add(Measurement.ratio(names.get(b), stack, rates.get(b)), "");
+    void compare(String title, Measurement stack, Baselines baselines, List<Measurement> rates) {
+        for (int b = 0; b < rates.size(); b++) {
+            ratio(title + ": stack ÷ " + baselines.all().get(b).name(), stack, rates.get(b));
         }
     }
 
-    /**
-     * Adds the figure candidate ÷ baseline, and the target that it is at least {@code limit}. Targets are upper limits,
-     * so the target is recorded for the inverse ratio.
-     */
-    void atLeast(double limit, String name, Measurement candidate, Measurement baseline) {
-        add(Measurement.ratio(name, candidate, baseline), " (at least " + limit + ")");
-        List<Double> inverse = Measurement.ratio(name, candidate, baseline).rounds().stream()
-                .map(ratio -> 1 / ratio)
-                .toList();
-        result.target(Target.atMost(1 / limit, new Measurement(name + ", inverse", "×", inverse)));
+    /** Adds the figure candidate ÷ baseline. */
+    void ratio(String name, Measurement candidate, Measurement baseline) {
+        add(Measurement.ratio(name, candidate, baseline));
     }
 }

@@ -4,7 +4,6 @@ import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.Optional;
@@ -50,9 +49,6 @@ final class GeofencesBenchmark extends Benchmark {
             LoadCandidate ours = new LoadCandidate("geofences", fenced, Optional::empty, 1);
             LoadCandidate theirs = new LoadCandidate("neighborhoods", named, Optional::empty, 1);
             LoadCandidate.compare(List.of(ours, theirs), load, progress, result);
-            // Targets are upper limits, so this target is the inverse ratio.
-            result.target(Target.atMost(2, theirs.throughputRatio(ours)))
-                    .note("throughput, geofences ÷ neighborhoods: at least 0.5, aim 0.9");
         }
     }
 

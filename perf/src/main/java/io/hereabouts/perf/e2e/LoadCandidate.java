@@ -106,16 +106,6 @@ final class LoadCandidate {
         return String.format(Locale.ROOT, "%s: %.0f/s", name, round.rate());
     }
 
-    /** Returns the median latency of each latency round, in milliseconds. */
-    Measurement p50() {
-        return measurement(P50);
-    }
-
-    /** Returns this candidate's throughput divided by the other candidate's, round by round. */
-    Measurement throughputRatio(LoadCandidate other) {
-        return ratio(THROUGHPUT, other);
-    }
-
     private void add(Figure figure, double value) {
         values.computeIfAbsent(figure, key -> new ArrayList<>()).add(value);
     }

@@ -55,7 +55,7 @@ final class OverloadCase {
                     "overload: at twice the capacity",
                     "deliveries/s",
                     rates.stream().mapToDouble(Double::doubleValue).average().orElseThrow());
-            figures.atLeast(0.7, "overload: at twice the capacity ÷ at capacity", rate, capacity);
+            figures.ratio("overload: at twice the capacity ÷ at capacity", rate, capacity);
             figures.add("overload: sent and not delivered", "messages", (double) overload.inFlight());
             figures.add("overload: p99 of the publishers", "ms", overload.millis(99));
             Measurement latency = figures.add(

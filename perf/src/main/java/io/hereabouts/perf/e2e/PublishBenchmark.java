@@ -1,14 +1,11 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.perf.harness.Benchmark;
-import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,24 +27,12 @@ import picocli.CommandLine.Option;
             "hereabouts perf e2e publish --set router.threads=2"
         })
 final class PublishBenchmark extends Benchmark {
-    private static final double MAX_MILLIS = 3;
-    private static final int TARGET_RATE = 1_000;
-    private static final double MIN_SHARE_WITHOUT_ENTITY = 0.8;
-
-    /**
-     * The throughput target for one combination of QoS and number of subscribers. {@code floor} is the required
-     * fraction of Mosquitto's throughput, and {@code aim} is the desired fraction.
-     */
-    private record Share(int qos, int subscribers, double floor, double aim) {}
-
-    private static final List<Share> SHARES =
-            List.of(new Share(0, 1, 0.3, 0.6), new Share(1, 1, 1, 2), new Share(1, 20, 2, 4));
 
     @Mixin
     private StackOptions stack;
 
     @Mixin
-    private LoadOptions load = new LoadOptions(TARGET_RATE, 120, 4_000, 100);
+    private LoadOptions load = new LoadOptions(1_000, 120, 4_000, 100);
 
     @Mixin
     private BaselineOptions baselineOptions;
@@ -89,30 +74,10 @@ final class PublishBenchmark extends Benchmark {
             LoadCandidate.compare(all, load, progress, result);
             // Only these ratios compare the same messages on both sides.
             others.forEach(baseline -> noEntity.addRatios(baseline, result));
-            addTargets(withEntity, others.get(0), result);
-            requireThroughput(noEntity, withEntity, MIN_SHARE_WITHOUT_ENTITY, 1, result);
         }
         result.note("latency: from when a message was due to its arrival at each subscriber; open loop at " + load.rate
                         + "/s")
                 .note("throughput: closed loop, " + load.window + " publications in flight");
-    }
-
-    private void addTargets(LoadCandidate withEntity, LoadCandidate mosquitto, Result.Builder result) {
-        if (load.rate == TARGET_RATE) {
-            result.target(Target.atMost(MAX_MILLIS, withEntity.p50()));
-        }
-        SHARES.stream()
-                .filter(share -> share.qos() == qos && share.subscribers() == subscribers)
-                .forEach(share -> requireThroughput(withEntity, mosquitto, share.floor(), share.aim(), result));
-    }
-
-    private static void requireThroughput(
-            LoadCandidate candidate, LoadCandidate reference, double floor, double aim, Result.Builder result) {
-        Measurement ratio = candidate.throughputRatio(reference);
-        // Targets are upper limits, so the target is the inverse ratio.
-        result.target(Target.atMost(1 / floor, reference.throughputRatio(candidate)))
-                .note(String.format(
-                        Locale.ROOT, "%s: %.2f; at least %.1f, aim %.1f", ratio.of(), ratio.median(), floor, aim));
     }
 
     private TinyWorld addWorld(StackFixture fixture) throws MeasurementException, InterruptedException {

@@ -67,7 +67,7 @@ final class RateCases {
                 }
             }
             List<Measurement> rates = all.stream().map(this::rate).toList();
-            figures.compare("publishers", rates.get(0), baselines, rates.subList(1, rates.size()), 0.7);
+            figures.compare("publishers", rates.get(0), baselines, rates.subList(1, rates.size()));
         }
     }
 

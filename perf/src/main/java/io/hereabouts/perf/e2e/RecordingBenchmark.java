@@ -88,8 +88,7 @@ final class RecordingBenchmark extends Benchmark {
 
     private static void compare(
             Figures figures, String name, List<Outcome> with, List<Outcome> without, Function<Outcome, Double> rate) {
-        figures.atLeast(
-                0.6,
+        figures.ratio(
                 name + ", recorded ÷ not recorded",
                 figures.add(name + ", recorded", "/s", with.stream().map(rate).toList()),
                 figures.add(

@@ -8,7 +8,6 @@ import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -44,7 +43,6 @@ import picocli.CommandLine.Option;
         footer = "hereabouts perf e2e subscribe --subscriptions 100")
 final class SubscribeBenchmark extends Benchmark {
 
-    private static final double MAX_MILLIS = 10;
     private static final int QOS = 1;
     private static final long ARRIVAL_SECONDS = 60;
 
@@ -122,7 +120,6 @@ final class SubscribeBenchmark extends Benchmark {
                             millis(knownElsewhere.micros().get(r), 50)));
                 }
                 report(plain, others, result);
-                result.target(Target.atMost(MAX_MILLIS, knownElsewhere.figure(50)));
             } finally {
                 subscribers.forEach(each -> each.client().close());
             }

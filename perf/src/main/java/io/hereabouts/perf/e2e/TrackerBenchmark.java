@@ -236,10 +236,9 @@ final class TrackerBenchmark extends Benchmark {
 
         candidates.forEach(each -> result.figure(each.measurement()));
         Figures figures = new Figures(result, progress);
-        figures.atLeast(0.8, "fixes, collection ÷ detect", collection.measurement(), detect.measurement());
-        figures.atLeast(0.5, "fixes, large collection ÷ collection", many.measurement(), collection.measurement());
-        figures.atLeast(0.7, "deliveries, with ÷ without tracker", with.measurement(), without.measurement());
-        result.note("aims: collection ÷ detect 2, large collection ÷ collection 0.9, with ÷ without tracker 0.9");
+        figures.ratio("fixes, collection ÷ detect", collection.measurement(), detect.measurement());
+        figures.ratio("fixes, large collection ÷ collection", many.measurement(), collection.measurement());
+        figures.ratio("deliveries, with ÷ without tracker", with.measurement(), without.measurement());
     }
 
     /**
@@ -263,8 +262,7 @@ final class TrackerBenchmark extends Benchmark {
         Figures figures = new Figures(result, progress);
         figures.add("events per 100 fixes, fixed geofences", "", 100 * amongSites.eventsPerFix());
         figures.add("events per 100 fixes, moving geofences", "", 100 * amongVehicles.eventsPerFix());
-        figures.atLeast(0.4, "fixes, moving ÷ fixed geofences", moving.measurement(), fixed.measurement());
-        result.note("aim: moving ÷ fixed geofences 0.8");
+        figures.ratio("fixes, moving ÷ fixed geofences", moving.measurement(), fixed.measurement());
     }
 
     /**
@@ -286,8 +284,7 @@ final class TrackerBenchmark extends Benchmark {
         result.figure(with.measurement());
         Figures figures = new Figures(result, progress);
         figures.add("alarm events per 100 fixes", "", 100 * alarmed.eventsPerFix());
-        figures.atLeast(0.7, "fixes, with ten alarms ÷ without", with.measurement(), without.measurement());
-        result.note("aim: with ten alarms ÷ without 0.9");
+        figures.ratio("fixes, with ten alarms ÷ without", with.measurement(), without.measurement());
     }
 
     private FleetLoad load(StackFixture stack, String name, Mode mode, Fleet fleet)

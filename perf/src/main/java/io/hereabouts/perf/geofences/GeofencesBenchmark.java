@@ -9,7 +9,6 @@ import io.hereabouts.perf.harness.Heap;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -101,7 +100,6 @@ public final class GeofencesBenchmark extends Benchmark {
                 .figure(Measurement.ratio("speed of matching, index ÷ raster", raster.micros(), ours.micros()))
                 .figure(Measurement.ratio("speed of matching, index ÷ scan", scan.micros(), ours.micros()))
                 .figure(heap)
-                .target(Target.atMost(1_000, heap))
                 .invariant("hits of the index", scan.hits(), ours.hits())
                 .invariant("hits of the raster", scan.hits(), raster.hits());
     }

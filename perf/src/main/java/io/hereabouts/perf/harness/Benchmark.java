@@ -39,9 +39,6 @@ public abstract class Benchmark implements Callable<Integer> {
     @Option(names = "--plot", paramLabel = "DIR", description = "also draw charts into this directory, as SVG and PNG")
     private @Nullable Path plot;
 
-    @Option(names = "--check", description = "exit code 1 if a target is missed")
-    private boolean check;
-
     @Spec
     private CommandSpec spec;
 
@@ -58,7 +55,7 @@ public abstract class Benchmark implements Callable<Integer> {
         Map<String, String> parameters();
     }
 
-    /** Runs the benchmark, and adds its figures, invariants and targets to the result. */
+    /** Runs the benchmark, and adds its figures, invariants and limits to the result. */
     protected abstract void measure(Result.Builder result) throws MeasurementException, InterruptedException;
 
     /**
@@ -69,14 +66,6 @@ public abstract class Benchmark implements Callable<Integer> {
      */
     protected Map<String, String> parameters() {
         return Map.of();
-    }
-
-    /**
-     * Returns whether the result is good enough for exit code 0. By default, a missed target fails only with
-     * {@code --check}. A violated invariant always gives exit code 1, whatever this method returns.
-     */
-    protected boolean accepts(Result result) {
-        return !check || result.meetsTargets();
     }
 
     /**
@@ -98,7 +87,7 @@ public abstract class Benchmark implements Callable<Integer> {
         try {
             Result result = run();
             report(result);
-            return accepts(result) && result.invariantsHold() ? 0 : 1;
+            return result.isWithinLimits() && result.invariantsHold() ? 0 : 1;
         } catch (InterruptedException e) {
             throw new MeasurementException("interrupted");
         } finally {

@@ -18,7 +18,7 @@ public final class Report {
 
     private Report() {}
 
-    /** Returns the result as text for a terminal: a header, the tables of figures and invariants, and the targets. */
+    /** Returns the result as text for a terminal: a header, the tables of figures and invariants, and the limits. */
     public static String text(Result result) {
         StringBuilder text = new StringBuilder();
         Scenario scenario = result.scenario();
@@ -43,22 +43,22 @@ public final class Report {
             line(text, invariants, b.of(), b.expected(), b.actual(), b.holds() ? "" : "  DIFFERS");
         }
         line(text, result.invariantsHold() ? "all invariants hold" : "an invariant is VIOLATED");
-        for (Target target : result.targets()) {
+        for (Limit limit : result.limits()) {
             line(
                     text,
-                    "target %s ≤ %s %s: %s, %s",
-                    target.of(),
-                    number(target.limit()),
-                    target.unit(),
-                    number(target.measured()),
-                    target.met() ? "met" : "MISSED");
+                    "limit %s ≤ %s %s: %s, %s",
+                    limit.of(),
+                    number(limit.max()),
+                    limit.unit(),
+                    number(limit.measured()),
+                    limit.met() ? "met" : "EXCEEDED");
         }
         return text.toString();
     }
 
     /**
      * Returns the result as JSON. The document also has derived values: each figure's median, minimum and maximum, and
-     * whether invariants and targets are met.
+     * whether invariants and limits are met.
      */
     public static String json(Result result) {
         try {
@@ -71,8 +71,8 @@ public final class Report {
                             .toList(),
                     result.invariants(),
                     result.invariantsHold(),
-                    result.targets().stream()
-                            .map(t -> new Verdict(t.of(), t.unit(), t.limit(), t.measured(), t.met()))
+                    result.limits().stream()
+                            .map(t -> new Verdict(t.of(), t.unit(), t.max(), t.measured(), t.met()))
                             .toList()));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot write the result as JSON", e);
@@ -81,7 +81,7 @@ public final class Report {
 
     private record Figure(String of, String unit, double median, double min, double max, List<Double> rounds) {}
 
-    private record Verdict(String of, String unit, double limit, double measured, boolean met) {}
+    private record Verdict(String of, String unit, double max, double measured, boolean met) {}
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     private record Document(
@@ -91,7 +91,7 @@ public final class Report {
             List<Figure> figures,
             List<Invariant> invariants,
             boolean invariantsHold,
-            List<Verdict> targets) {}
+            List<Verdict> limits) {}
 
     private static String parameters(Map<String, String> parameters) {
         return parameters.entrySet().stream()

@@ -9,7 +9,7 @@ import java.util.List;
  * @param notes lines of text that a reader needs in order to interpret the figures
  * @param figures the measured values
  * @param invariants the correctness checks; if one is violated, the figures are void
- * @param targets the figures that have an upper limit
+ * @param limits the figures that have an upper limit
  * @param graphs the line charts for {@code --plot}, which are not part of the JSON
  */
 public record Result(
@@ -18,14 +18,14 @@ public record Result(
         List<String> notes,
         List<Measurement> figures,
         List<Invariant> invariants,
-        List<Target> targets,
+        List<Limit> limits,
         List<Graph> graphs) {
 
     public Result {
         notes = List.copyOf(notes);
         figures = List.copyOf(figures);
         invariants = List.copyOf(invariants);
-        targets = List.copyOf(targets);
+        limits = List.copyOf(limits);
         graphs = List.copyOf(graphs);
     }
 
@@ -40,8 +40,8 @@ public record Result(
         return invariants.stream().allMatch(Invariant::holds);
     }
 
-    public boolean meetsTargets() {
-        return targets.stream().allMatch(Target::met);
+    public boolean isWithinLimits() {
+        return limits.stream().allMatch(Limit::met);
     }
 
     /** Collects the parts of a result while a benchmark runs. Not thread-safe. */
@@ -51,7 +51,7 @@ public record Result(
         private final List<String> notes = new ArrayList<>();
         private final List<Measurement> figures = new ArrayList<>();
         private final List<Invariant> invariants = new ArrayList<>();
-        private final List<Target> targets = new ArrayList<>();
+        private final List<Limit> limits = new ArrayList<>();
         private final List<Graph> graphs = new ArrayList<>();
 
         private Builder(Scenario scenario, Environment environment) {
@@ -74,8 +74,8 @@ public record Result(
             return this;
         }
 
-        public Builder target(Target target) {
-            targets.add(target);
+        public Builder limit(Limit limit) {
+            limits.add(limit);
             return this;
         }
 
@@ -85,7 +85,7 @@ public record Result(
         }
 
         public Result build() {
-            return new Result(scenario, environment, notes, figures, invariants, targets, graphs);
+            return new Result(scenario, environment, notes, figures, invariants, limits, graphs);
         }
     }
 }

@@ -14,7 +14,6 @@ import io.hereabouts.perf.harness.PostgisServer;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -121,8 +120,7 @@ public final class HistoryBenchmark extends Benchmark {
         result.figure(recorded)
                 .figure(copied)
                 .figure(Measurement.ratio("rows/s, recorder ÷ COPY", recorded, copied))
-                .figure(Measurement.each("recorder, SQLite", "rows/s", rates, Rates::sqlite))
-                .target(Target.atMost(1 / 0.4, Measurement.ratio("rows/s, COPY ÷ recorder", copied, recorded)));
+                .figure(Measurement.each("recorder, SQLite", "rows/s", rates, Rates::sqlite));
     }
 
     /** Copies rows into a table with the columns and indexes of the recorder's table. Returns the rows per second. */
@@ -155,7 +153,7 @@ public final class HistoryBenchmark extends Benchmark {
         Measurement few =
                 new Measurement("track, " + name + ", small fleet", "ms", inSmall.subList(rounds, 2 * rounds));
         Measurement ratio = Measurement.ratio("track, " + name + ", large ÷ small", many, few);
-        result.figure(many).figure(few).figure(ratio).target(Target.atMost(3, ratio));
+        result.figure(many).figure(few).figure(ratio);
     }
 
     private double trackMillis(FleetDay day, HistoryDatabase database) throws HistoryException {

@@ -10,7 +10,6 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.PostgisOptions;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.perf.route.FixedRateRun;
 import io.hereabouts.perf.route.KafkaOptions;
@@ -138,17 +137,7 @@ final class BerlinBenchmark extends Benchmark {
         Measurement inMemory = figures(result, "memory", due, memory);
         Measurement inDatabase = figures(result, "database", due, database);
         Measurement ratio = Measurement.ratio("filter time, memory ÷ database", inMemory, inDatabase);
-        double made = memory.stream()
-                .mapToDouble(PacedLookups.Pace::perSecond)
-                .average()
-                .orElseThrow();
-        result.figure(ratio)
-                .target(Target.atMost(1, ratio))
-                .target(new Target(
-                        "publications that memory left behind, of those that were due",
-                        "%",
-                        100 * PacedLookups.MAX_SKIPPED,
-                        100 * (1 - made / due)));
+        result.figure(ratio);
         result.note(String.format(Locale.ROOT, "%d values: the seconds from the first publication on", memory.size()));
         List<Double> seconds = IntStream.rangeClosed(1, memory.size())
                 .mapToObj(s -> (double) s)

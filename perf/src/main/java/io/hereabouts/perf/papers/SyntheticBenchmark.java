@@ -4,12 +4,12 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Graph;
 import io.hereabouts.perf.harness.Interrupts;
+import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.PostgisOptions;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.perf.harness.TemporaryDatabase;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * The command {@code perf papers synthetic}, which runs each {@link PaperExperiment} in memory and in a database. Its
- * targets are that both curves have the expected shape, and that memory is faster at every point.
+ * run fails unless both curves have the expected shape, and memory is faster at every point.
  */
 @Command(
         name = "synthetic",
@@ -80,11 +80,6 @@ final class SyntheticBenchmark extends Benchmark {
         return Map.of(
                 "experiments",
                 commaSeparated(chosen().stream().map(PaperExperiment::id).toList()));
-    }
-
-    @Override
-    protected boolean accepts(Result result) {
-        return result.meetsTargets();
     }
 
     @Override
@@ -146,8 +141,8 @@ final class SyntheticBenchmark extends Benchmark {
         }
         growth(result, experiment, "memory", points, PaperPoint::memory);
         growth(result, experiment, "database", points, PaperPoint::database);
-        result.target(new Target(
-                experiment.id() + ": points where the database is not the slower", "points", 0.0, notSlower));
+        result.limit(
+                new Limit(experiment.id() + ": points where the database is not the slower", "points", 0.0, notSlower));
         result.graph(new Graph(
                 experiment.id(),
                 experiment.what(),
@@ -177,7 +172,7 @@ final class SyntheticBenchmark extends Benchmark {
     }
 
     /**
-     * Fits a curve to the times of one mode (memory or database). Adds the curve as a note, and the target that its
+     * Fits a curve to the times of one mode (memory or database). Adds the curve as a note, and the check that its
      * shape is an expected one.
      */
     private static void growth(
@@ -199,7 +194,7 @@ final class SyntheticBenchmark extends Benchmark {
                 fit.intercept(),
                 fit.slope(),
                 fit.shape() == Shape.LOGARITHMIC ? "ln x" : "x"));
-        result.target(new Target(
+        result.limit(new Limit(
                 experiment.id() + ", " + mode + ": curves other than " + expected,
                 "curves",
                 0.0,

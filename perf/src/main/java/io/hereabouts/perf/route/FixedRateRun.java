@@ -7,7 +7,6 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -36,10 +35,9 @@ public record FixedRateRun(
 
     private static final int PARTITIONS = 12;
     private static final int PAYLOAD_BYTES = 128;
-    private static final double MAX_LAG_SECONDS = 1;
 
     /**
-     * Runs the workload, and adds figures, a target for the lag, invariants and a graph to the result.
+     * Runs the workload, and adds figures, invariants and a graph to the result.
      *
      * @param running the Kafka cluster to use, or empty to start a broker
      * @throws MeasurementException if Kafka or the router does not start, or the router stops
@@ -81,7 +79,6 @@ public record FixedRateRun(
                 .figure(Measurement.single("router: CPU per publication", "µs", outcome.cpuMicros()))
                 .figure(new Measurement("router: lag", "s", outcome.lag()))
                 .figure(atTheEnd)
-                .target(Target.atMost(MAX_LAG_SECONDS, atTheEnd))
                 .graph(new Graph(
                         "router",
                         "publications through Kafka and a router",

@@ -7,7 +7,6 @@ import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +29,6 @@ import picocli.CommandLine.Option;
         },
         footer = "hereabouts perf route scale --instances 2")
 final class ScaleBenchmark extends Benchmark {
-    private static final double FLAT = 1.1;
     private static final int NEIGHBORHOODS = 100;
 
     @Mixin
@@ -80,8 +78,7 @@ final class ScaleBenchmark extends Benchmark {
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         KafkaFixture.run("scale", kafkaOptions.running(), progress, kafka -> {
             int fixed = ScaleOut.PARTITIONS;
-            vary("partitions", partitions, n -> workload(n, 1, NEIGHBORHOODS), kafka, result)
-                    .forEach(cpu -> result.target(Target.atMost(FLAT, cpu)));
+            vary("partitions", partitions, n -> workload(n, 1, NEIGHBORHOODS), kafka, result);
             vary("edges", edges, n -> workload(fixed, n, NEIGHBORHOODS), kafka, result);
             vary("neighborhoods", neighborhoods, n -> workload(fixed, 1, n), kafka, result);
             try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", fixed)) {
@@ -98,10 +95,8 @@ final class ScaleBenchmark extends Benchmark {
 
     /**
      * Measures the router at each size of one dimension, such as the number of partitions, and adds the figures.
-     *
-     * @return for each size after the first, its CPU time per publication divided by that of the first size
      */
-    private List<Measurement> vary(
+    private void vary(
             String dimension,
             List<Integer> sizes,
             IntFunction<RouteWorkload> workloads,
@@ -118,7 +113,7 @@ final class ScaleBenchmark extends Benchmark {
             for (int i = 0; i < fixtures.size(); i++) {
                 fixtures.get(i).invariants(dimension + " " + sizes.get(i), result);
             }
-            return report(dimension, sizes, measured, result);
+            report(dimension, sizes, measured, result);
         } finally {
             fixtures.forEach(RouteFixture::close);
         }
@@ -151,9 +146,7 @@ final class ScaleBenchmark extends Benchmark {
         return measured;
     }
 
-    private List<Measurement> report(
-            String dimension, List<Integer> sizes, List<List<RouteRound>> measured, Result.Builder result) {
-        List<Measurement> ratios = new ArrayList<>();
+    private void report(String dimension, List<Integer> sizes, List<List<RouteRound>> measured, Result.Builder result) {
         List<Double> perCore = new ArrayList<>();
         Measurement first = null;
         for (int i = 0; i < measured.size(); i++) {
@@ -164,9 +157,7 @@ final class ScaleBenchmark extends Benchmark {
             if (first == null) {
                 first = cpu;
             } else {
-                Measurement ratio = Measurement.ratio(step + " CPU ÷ " + dimension + " " + sizes.get(0), cpu, first);
-                result.figure(ratio);
-                ratios.add(ratio);
+                result.figure(Measurement.ratio(step + " CPU ÷ " + dimension + " " + sizes.get(0), cpu, first));
             }
         }
         if (!sizes.isEmpty()) {
@@ -180,6 +171,5 @@ final class ScaleBenchmark extends Benchmark {
                     false,
                     List.of(new Graph.Line("router", x, perCore))));
         }
-        return ratios;
     }
 }

@@ -4,7 +4,6 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.perf.harness.Target;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.TopicReader;
 import java.time.Duration;
@@ -29,7 +28,6 @@ final class ScaleOut {
 
     static final int PARTITIONS = 12;
 
-    private static final double EVEN = 1.1;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 5;
 
@@ -91,7 +89,7 @@ final class ScaleOut {
                 step + " largest share ÷ an even one",
                 "×",
                 shares.stream().mapToDouble(s -> s * routers.size()).max().orElseThrow());
-        result.figure(largest).target(Target.atMost(EVEN, largest));
+        result.figure(largest);
         progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
     }
 

@@ -19,12 +19,12 @@ class ReportTest {
                 List.of("a note"),
                 List.of(CPU),
                 List.of(new Invariant("deliveries", 3, delivered)),
-                List.of(Target.atMost(limit, CPU)),
+                List.of(new Limit("growth of heap", "MiB", limit, 1.5)),
                 List.of());
     }
 
     @Test
-    void shouldShowFiguresInvariantsAndTargets() {
+    void shouldShowFiguresInvariantsAndLimits() {
         String text = Report.text(result(3, 1.5));
 
         assertThat(text.lines().toList())
@@ -37,7 +37,7 @@ class ReportTest {
                         "invariant     expected      actual",
                         "deliveries           3           3",
                         "all invariants hold",
-                        "target router CPU ≤ 1.50 µs: 1.50, met");
+                        "limit growth of heap ≤ 1.50 MiB: 1.50, met");
     }
 
     @Test
@@ -45,9 +45,9 @@ class ReportTest {
         Result wrong = result(4, 1.49);
 
         assertThat(wrong.invariantsHold()).isFalse();
-        assertThat(wrong.meetsTargets()).isFalse();
+        assertThat(wrong.isWithinLimits()).isFalse();
         assertThat(Report.text(wrong))
-                .contains("4  DIFFERS", "an invariant is VIOLATED", "target router CPU ≤ 1.49 µs: 1.50, MISSED");
+                .contains("4  DIFFERS", "an invariant is VIOLATED", "limit growth of heap ≤ 1.49 MiB: 1.50, EXCEEDED");
     }
 
     @Test
@@ -62,12 +62,12 @@ class ReportTest {
         assertThat(json.path("figures").path(0).path("rounds")).hasSize(3);
         assertThat(json.path("invariants").path(0).path("actual").asLong()).isEqualTo(3);
         assertThat(json.path("invariantsHold").asBoolean()).isTrue();
-        assertThat(json.path("targets").path(0).path("met").asBoolean()).isTrue();
+        assertThat(json.path("limits").path(0).path("met").asBoolean()).isTrue();
     }
 
     @Test
-    void shouldNotCallATargetMetThatWasNotMeasured() {
-        assertThat(new Target("x", "ms", 1.0, Double.NaN).met()).isFalse();
+    void shouldNotCallALimitMetThatWasNotMeasured() {
+        assertThat(new Limit("x", "ms", 1.0, Double.NaN).met()).isFalse();
     }
 
     @Test

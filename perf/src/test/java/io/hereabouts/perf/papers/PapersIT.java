@@ -23,7 +23,7 @@ class PapersIT {
 
         assertThat(result.invariants())
                 .contains(new Invariant("size, 100 entities of a filter: correct answers", 100, 100));
-        assertThat(result.targets()).hasSize(7 * 3);
+        assertThat(result.limits()).hasSize(7 * 3);
         assertThat(result.graphs()).hasSize(7);
     }
 
