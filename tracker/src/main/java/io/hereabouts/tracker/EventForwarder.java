@@ -56,29 +56,25 @@ final class EventForwarder implements TopicFollower.Task {
     private @Nullable PublicationSink sink;
 
     private EventForwarder(
-            KafkaConnection kafka,
-            TopicCatalogue topics,
-            TopicReader reader,
-            Supplier<TrackerStatus> status,
-            TrackerMetrics metrics) {
+            KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status, TrackerMetrics metrics) {
         this.kafka = kafka;
         this.topics = topics;
-        this.reader = reader;
         this.status = status;
         this.metrics = metrics;
-    }
-
-    /** Starts forwarding events on a background thread, which runs until the returned follower is closed. */
-    static TopicFollower start(
-            KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status, TrackerMetrics metrics) {
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-tracker-events");
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.eventForwarderGroup());
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
-        TopicReader reader = TopicReader.open(settings);
+        this.reader = TopicReader.open(settings);
         reader.consumer().subscribe(List.of(topics.events()));
-        TopicFollower follower = new TopicFollower(reader, new EventForwarder(kafka, topics, reader, status, metrics));
+    }
+
+    /** Starts forwarding events on a background thread, which runs until the returned follower is closed. */
+    static TopicFollower start(
+            KafkaConnection kafka, TopicCatalogue topics, Supplier<TrackerStatus> status, TrackerMetrics metrics) {
+        EventForwarder forwarder = new EventForwarder(kafka, topics, status, metrics);
+        TopicFollower follower = new TopicFollower(forwarder.reader, forwarder);
         follower.start();
         return follower;
     }

@@ -3,18 +3,21 @@ package io.hereabouts.tracker;
 import io.hereabouts.runtime.expansion.StateMigration;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.store.LocalState;
-import io.hereabouts.tracker.store.TrackerChangelog;
 import io.hereabouts.tracker.time.HeartbeatClock;
 import io.hereabouts.tracker.time.TrackerGroups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +136,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
     }
 
     private void start(TopicCatalogue topics) throws InterruptedException {
-        TrackerChangelog.prepare(config.kafka(), topics);
+        prepareChangelog(topics);
         local.discardTruncatedStores(topics);
         local.discardUnusableProcessId(topics);
         long lost = groups.offsets(topics).values().stream()
@@ -150,6 +153,25 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
                 .published()
                 .equals(topics.generation()));
         running = new TrackerStreams(config, topics, rules, clock, metrics);
+    }
+
+    /**
+     * Creates the changelog if it is missing, and otherwise checks it. Kafka Streams would create it too, but gives up
+     * if a topic policy refuses its tuning, and accepts an existing changelog that is not compacted.
+     */
+    private void prepareChangelog(TopicCatalogue topics) throws InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(config.kafka(), topics)) {
+            // Kafka Streams needs as many partitions as its input has, even if topics.partitions says otherwise.
+            int partitions = admin.partitionsOf(topics.publications()).orElse(topics.partitions());
+            List<TopicSpec> changelog =
+                    List.of(topics.at(new Generation(topics.generation().number(), partitions))
+                            .trackerChangelog());
+            if (admin.create(changelog).isEmpty()) {
+                admin.require(changelog);
+            }
+        } catch (ExecutionException | IllegalStateException e) {
+            throw new KafkaException(e);
+        }
     }
 
     private void onFailure(Throwable failure) throws InterruptedException {

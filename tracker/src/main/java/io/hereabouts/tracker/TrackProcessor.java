@@ -9,8 +9,6 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
-import io.hereabouts.schemas.kafka.WillHeader;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.entity.EntityQuota;
@@ -31,13 +29,10 @@ import io.hereabouts.tracker.time.Uptime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.header.Headers;
@@ -186,12 +181,17 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             setBackTo = record.timestamp();
             setBackSeenAt = context().currentSystemTimeMs();
         }
-        if (!Keys.isProbe(record.key())) {
-            metrics.publication(track(record));
+        try {
+            if (!Keys.isProbe(record.key())) {
+                metrics.publication(track(record));
+            }
+        } catch (UndecodableException e) {
+            metrics.publication(deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage()));
         }
     }
 
-    private Outcome track(Record<byte[], byte[]> record) {
+    /** Handles the records that change no entity, or delete one. The others go on to {@link EntityTrack#apply}. */
+    private Outcome track(Record<byte[], byte[]> record) throws UndecodableException {
         if (record.key() == null || record.key().length == 0 || record.value() == null) {
             return deadLetter(record, DeadLetters.UNDECODABLE, "the record has no key or no value");
         }
@@ -208,12 +208,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         if (partition != context().taskId().partition()) {
             return deadLetter(record, DeadLetters.MISROUTED, "the entity belongs to partition " + partition);
         }
-        Report report;
-        try {
-            report = Report.decode(record.key(), record.value(), record.timestamp(), config.names());
-        } catch (UndecodableException e) {
-            return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
-        }
+        Report report =
+                Report.decode(record.key(), record.value(), record.headers(), record.timestamp(), config.names());
         if (report.erasesHistory()) {
             store.delete(report.entity(), null);
             passToRecorder(record, report.publication());
@@ -226,17 +222,13 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         return report.changesState() ? update(record, report) : Outcome.SKIPPED;
     }
 
-    private Outcome forgetPrefix(Record<byte[], byte[]> record) {
-        try {
-            ForgetRequest request = ForgetRequest.decode(record.value(), record.timestamp());
-            store.forget(request);
-            if (request.erasesHistory()) {
-                passToRecorder(record, Framing.decode(record.value(), Publication.class));
-            }
-            return Outcome.FORGOTTEN;
-        } catch (UndecodableException e) {
-            return deadLetter(record, DeadLetters.UNDECODABLE, e.getMessage());
+    private Outcome forgetPrefix(Record<byte[], byte[]> record) throws UndecodableException {
+        ForgetRequest request = ForgetRequest.decode(record.value(), record.timestamp());
+        store.forget(request);
+        if (request.erasesHistory()) {
+            passToRecorder(record, Framing.decode(record.value(), Publication.class));
         }
+        return Outcome.FORGOTTEN;
     }
 
     /** Writes a request to erase history to the Kafka topic {@code events}, after the events that it erases. */
@@ -252,22 +244,18 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {
         TrackedEntity stored = store.get(report.entity());
-        if (WillHeader.isIn(record.headers())) {
+        if (report.isWill()) {
             return stored == null || stored.getLastHeard() == EntityTrack.NOT_HEARD
                     ? Outcome.SKIPPED
-                    : apply(report, stored, EntityTrack::applyWill).orElse(Outcome.SKIPPED);
+                    : apply(report, stored, stored.getOwner()).orElse(Outcome.SKIPPED);
         }
         String owner = stored == null ? EntityQuota.ownerOf(report.publication(), record.headers()) : stored.getOwner();
-        if (stored == null && !store.admits(owner, ReplayedProperty.isIn(report.publication(), config.names()))) {
+        if (stored == null && !store.admits(owner, /* isReplayed= */ !report.isLive())) {
             return Outcome.OVER_LIMIT;
         }
-        BiConsumer<EntityTrack, Report> change = (track, applied) -> {
-            track.setOwner(owner);
-            track.apply(applied);
-        };
         String problem = TOO_LARGE;
         try {
-            Optional<Outcome> outcome = apply(report, stored, change);
+            Optional<Outcome> outcome = apply(report, stored, owner);
             if (outcome.isPresent()) {
                 return outcome.get() == Outcome.DEAD_LETTER
                         ? deadLetter(record, TOO_COMPLEX, TOO_MANY_TESTS)
@@ -278,33 +266,16 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
         // The publication is applied without its location and its alarms, because the entity did publish, and must not
         // be reported with the event "silent".
-        var unused = apply(report.withoutFixAndAlarms(), stored, change);
+        var unused = apply(report.withoutFixAndAlarms(), stored, owner);
         return deadLetter(record, TOO_COMPLEX, problem);
     }
 
-    /**
-     * Applies a publication to an entity with the given method of {@link EntityTrack}, and saves the result. Returns
-     * empty if nothing was saved because the new state is too large.
-     */
-    private Optional<Outcome> apply(
-            Report report, @Nullable TrackedEntity stored, BiConsumer<EntityTrack, Report> change) {
+    /** Loads an entity, applies a publication, and saves the result. Returns empty if the new state is too large. */
+    private Optional<Outcome> apply(Report report, @Nullable TrackedEntity stored, String owner) {
         EntityTrack track =
                 load(report.entity(), stored == null ? null : ClockSetBack.stateBefore(report.appendedAt(), stored));
-        // During a backlog, no punctuation has fired the dwell timers that were due before this publication. They are
-        // fired first, so that dwell precedes exit.
-        Uptime before = clock.latest().before(report.appendedAt());
-        if (track.isDwellDue(before)) {
-            track.reconcileVisits();
-            track.fireDwellTimers(before);
-        }
-        // Whether an alarm is raised must not depend on whether a heartbeat came between its time and this publication.
-        Uptime proven = clock.latest().provenAt(report.appendedAt());
-        if (track.isAlarmDue(proven)) {
-            track.reconcileVisits();
-            track.fireAlarmTimers(proven, report.eventTime());
-        }
-        change.accept(track, report);
-        return save(report.entity(), stored, track) ? Optional.of(track.outcome()) : Optional.empty();
+        Outcome outcome = track.apply(report, clock.latest());
+        return save(report.entity(), owner, stored, track) ? Optional.of(outcome) : Optional.empty();
     }
 
     private EntityTrack load(String entity, @Nullable TrackedEntity stored) {
@@ -317,19 +288,19 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      *
      * @return false if nothing was saved or written, because the entity's state is too large
      */
-    private boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+    private boolean save(String entity, String owner, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context().currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean isListed = writtenAt != 0 || track.isWorthListing();
         boolean writes = isListed && hasIntervalPassed(writtenAt, now);
-        TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
+        TrackedEntity state = track.toRecord(owner, writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;
         }
         writeEvents(entity, track.events());
         if (writes) {
             Headers headers = new RecordHeaders();
-            UserHeader.write(headers, state.getOwner().equals(EntityQuota.NO_OWNER) ? null : state.getOwner());
+            UserHeader.write(headers, owner.equals(EntityQuota.NO_OWNER) ? null : owner);
             forward(TrackerTopology.STATE, entity, Framing.encode(track.toLatestState()), headers);
             unwritten.remove(entity);
         } else if (isListed) {
@@ -341,10 +312,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private void writeEvents(String entity, List<TrackerEvent> events) {
         for (TrackerEvent event : events) {
-            forward(
-                    TrackerTopology.EVENTS,
-                    entity,
-                    Framing.encode(event.toPublication(newPublicationId(), config.names())));
+            forward(TrackerTopology.EVENTS, entity, Framing.encode(event.toPublication(config.names())));
             if (event.isPublished()) {
                 metrics.event(event);
             }
@@ -357,16 +325,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      */
     private static boolean hasIntervalPassed(long since, long now) {
         return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
-    }
-
-    /**
-     * Returns a random publication id for an event. The id need not be reproducible, because the transaction that
-     * writes an event commits at most once.
-     */
-    private static String newPublicationId() {
-        UUID random = UUID.randomUUID();
-        return HexFormat.of().toHexDigits(random.getMostSignificantBits())
-                + HexFormat.of().toHexDigits(random.getLeastSignificantBits());
     }
 
     private void onDelete(String entity, @Nullable TrackedEntity last) {
@@ -420,9 +378,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             return false;
         }
         EntityTrack track = load(member, null);
-        track.setOwner(EntityQuota.SILENCE_RULES);
-        track.fireSilenceTimers(Uptime.NONE);
-        return save(member, null, track);
+        track.fireTimers(Uptime.NONE);
+        return save(member, EntityQuota.SILENCE_RULES, null, track);
     }
 
     private void writeOverdue(long now) {
@@ -487,12 +444,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
-        track.fireDwellTimers(processed);
-        track.fireAlarmTimers(processed, Uptime.NEVER);
-        track.exitStale(processed);
-        track.fireSilenceTimers(processed);
+        track.fireTimers(processed);
         if (track.hasChanged() || !stored.getWritten()) {
-            return save(entity, stored, track);
+            return save(entity, stored.getOwner(), stored, track);
         }
         scheduleTimers(entity, track);
         return true;

@@ -48,7 +48,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
 
     /** A unit of work that one of the tracker's background threads repeats until the tracker is closed. */
     private interface Step {
-        void run() throws WorldUnavailableException, InterruptedException;
+        void run() throws InterruptedException;
     }
 
     private final Started started = new Started();
@@ -132,13 +132,18 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         return new Tracker(config, world, registry);
     }
 
-    private void updateCollections() throws WorldUnavailableException, InterruptedException {
+    private void updateCollections() throws InterruptedException {
         RulesInUse wanted = stored.current();
-        if (resolver.update(wanted.rules(), INTERVAL)) {
-            version = wanted.version().number();
-            metrics.collections(resolver::rules, resolver::isStale);
-            metrics.alarms(resolver::rules);
-            resolved.countDown();
+        try {
+            if (resolver.update(wanted.rules(), INTERVAL)) {
+                version = wanted.version().number();
+                metrics.rules(resolver);
+                resolved.countDown();
+            }
+        } catch (WorldUnavailableException e) {
+            // The process logs outages of the world model in one place, so the debug level suffices here.
+            LOG.debug("Cannot resolve the rules; retrying", e);
+            TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
         }
     }
 
@@ -192,7 +197,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         Thread thread = DaemonThreads.named(name).newThread(() -> {
             try {
                 while (!Thread.currentThread().isInterrupted()) {
-                    attempt(step);
+                    step.run();
                 }
             } catch (InterruptedException e) {
                 LOG.trace("Thread {} has stopped", name);
@@ -208,19 +213,6 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             thread.interrupt();
             thread.join(STOP_TIMEOUT.toMillis());
         });
-    }
-
-    /**
-     * Runs a step once, and waits a second if the world model is unavailable. That outage is logged only at debug
-     * level, because the process logs outages in one place.
-     */
-    private static void attempt(Step step) throws InterruptedException {
-        try {
-            step.run();
-        } catch (WorldUnavailableException e) {
-            LOG.debug("Retrying after a failure in {}", Thread.currentThread().getName(), e);
-            TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
-        }
     }
 
     @Override

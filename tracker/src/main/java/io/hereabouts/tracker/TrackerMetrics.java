@@ -2,24 +2,23 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.EventTopics;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.tracker.alarm.Alarm;
-import io.hereabouts.tracker.geofence.GeofenceCollection;
-import io.hereabouts.tracker.geofence.MovingGeofences;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.TrackerEvent;
-import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.rules.RuleResolver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -75,34 +74,24 @@ final class TrackerMetrics {
         Gauge.builder("hereabouts.tracker." + name, value).register(registry);
     }
 
-    /**
-     * Registers the gauges of each geofence collection in the rules, and removes the gauges of collections that no
-     * longer exist.
-     */
-    void collections(Supplier<ResolvedRules> rules, Predicate<String> isStale) {
-        register(geofences, rules.get(), name -> {
-            GeofenceCollection collection =
-                    rules.get().geofences().collections().get(name);
-            MovingGeofences moving = rules.get().geofences().moving().collection(name);
-            return collection != null ? collection.size() : moving != null ? moving.size() : 0;
+    /** Registers the gauges of each collection and alarm, and removes the gauges of those that no longer exist. */
+    void rules(RuleResolver resolver) {
+        List<String> collections = resolver.rules().geofences().document().collections().stream()
+                .map(CollectionRule::name)
+                .toList();
+        register(geofences, "collection", collections, name -> resolver.rules()
+                .geofences()
+                .sizeOf(name));
+        register(stale, "collection", collections, name -> resolver.isStale(name) ? 1 : 0);
+        register(failing, "alarm", resolver.rules().alarms().keySet(), name -> {
+            Alarm alarm = resolver.rules().alarms().get(name);
+            return alarm != null && alarm.problem().isPresent() ? 1 : 0;
         });
-        register(stale, rules.get(), name -> isStale.test(name) ? 1 : 0);
     }
 
-    /** Registers the gauge of each alarm in the rules, and removes the gauges of alarms that no longer exist. */
-    void alarms(Supplier<ResolvedRules> rules) {
-        failing.register(rules.get().alarms().keySet().stream()
-                .<MultiGauge.Row<?>>map(name -> MultiGauge.Row.of(Tags.of("alarm", name), () -> {
-                    Alarm alarm = rules.get().alarms().get(name);
-                    return alarm != null && alarm.problem().isPresent() ? 1 : 0;
-                }))
-                .toList());
-    }
-
-    private static void register(MultiGauge gauge, ResolvedRules rules, ToIntFunction<String> value) {
-        gauge.register(rules.geofences().document().collections().stream()
-                .<MultiGauge.Row<?>>map(rule ->
-                        MultiGauge.Row.of(Tags.of("collection", rule.name()), () -> value.applyAsInt(rule.name())))
+    private static void register(MultiGauge gauge, String tag, Collection<String> names, ToIntFunction<String> value) {
+        gauge.register(names.stream()
+                .<MultiGauge.Row<?>>map(name -> MultiGauge.Row.of(Tags.of(tag, name), () -> value.applyAsInt(name)))
                 .toList());
     }
 }

@@ -78,7 +78,7 @@ public final class Alarm {
      *
      * @param geofence the properties of the geofence; empty for an alarm without a collection
      */
-    public Verdict test(AlarmCondition.Input message, Map<String, String> geofence, boolean isRaised) {
+    Verdict test(AlarmCondition.Input message, Map<String, String> geofence, boolean isRaised) {
         if (!isRaised || clear == null) {
             return raise.test(message, geofence);
         }

@@ -122,21 +122,14 @@ public final class EntityAlarms {
 
     /**
      * Applies a live message, after its fix has been applied to the live trip. A message that is older than the last
-     * one that a rule has tested is late for that rule.
+     * one that a rule has tested is late for that rule. A will is never late, and makes no message late, because its
+     * time is not from the device's clock.
      *
      * @param isLatestFix whether the message has become the last fix of the trip
      */
     public void applyLive(MessageContent message, boolean isLatestFix) {
-        apply(message, isLatestFix, /* isWill= */ false);
-    }
-
-    /** Applies a will. It is never late, and makes no message late, because its time is not from the device's clock. */
-    public void applyWill(MessageContent will) {
-        apply(will, /* isLatestFix= */ false, /* isWill= */ true);
-    }
-
-    private void apply(MessageContent message, boolean isLatestFix, boolean isWill) {
         Report report = message.report();
+        boolean isWill = report.isWill();
         for (Alarm alarm : byName.values()) {
             AlarmTrack track = trackOf(alarm);
             boolean matches = alarm.rule().topic().matches(report.topic());

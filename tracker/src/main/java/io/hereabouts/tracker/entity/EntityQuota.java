@@ -81,7 +81,7 @@ public final class EntityQuota {
      *
      * @param example the id of one of the stored entities; ignored if the number is negative
      */
-    public synchronized void add(String owner, long number, String example) {
+    synchronized void add(String owner, long number, String example) {
         excess -= excessOf(owner);
         entities += number;
         byOwner.merge(owner, new Owned(number, example), (before, added) -> {
@@ -92,7 +92,7 @@ public final class EntityQuota {
     }
 
     /** Returns whether another entity of this owner may be stored. */
-    public synchronized boolean admits(String owner, boolean isReplayed) {
+    synchronized boolean admits(String owner, boolean isReplayed) {
         boolean admits = fits(owner, isReplayed);
         if (isReplayed && !admits) {
             refusedReplay = owner;

@@ -8,7 +8,6 @@ import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.ReplayedTrip;
-import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
@@ -44,7 +43,6 @@ public final class EntityTrack {
 
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
 
-    private final String entity;
     private final CollectionRules rules;
     private final List<StatePayload> payloads = new ArrayList<>();
     private final List<TrackerEvent> events = new ArrayList<>();
@@ -52,10 +50,8 @@ public final class EntityTrack {
     private final ReplayedTrips replayed;
     private final SilenceTimers silence;
     private final EntityAlarms alarms;
-    private String owner = "";
     private long lastHeard;
     private boolean changed;
-    private Outcome outcome = Outcome.APPLIED;
 
     /**
      * Creates a working copy of the stored state, and removes the geofence visits, timers and alarms that the current
@@ -65,7 +61,6 @@ public final class EntityTrack {
      * @param now the time to use for the events that changes of geofences cause
      */
     public EntityTrack(String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
-        this.entity = entity;
         this.rules = resolved.geofences();
         GeofenceVisits visits = GeofenceVisits.live(entity, now, events);
         this.live = stored == null
@@ -73,12 +68,10 @@ public final class EntityTrack {
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
         this.replayed = new ReplayedTrips(
                 rules, GeofenceVisits.replayed(entity, events), stored == null ? List.of() : stored.getReplayedTrips());
-        this.silence =
-                new SilenceTimers(entity, stored, rules.document(), resolved.members(), now, this::onSilenceEvent);
+        this.silence = new SilenceTimers(entity, stored, rules.document(), resolved.members(), now, live::fix, events);
         List<AlarmTrack> alarmTracks = stored == null ? List.of() : stored.getAlarmTracks();
         this.alarms = new EntityAlarms(entity, alarmTracks, resolved.alarms(), rules, live, replayed, now, events);
         if (stored != null) {
-            owner = stored.getOwner();
             lastHeard = stored.getLastHeard();
             payloads.addAll(stored.getPayloads());
         }
@@ -97,45 +90,82 @@ public final class EntityTrack {
     }
 
     /**
-     * Applies a publication about the entity, and detects the events that its location and its payload cause. A live
-     * publication is a sign of life, whatever its event time. A replayed publication affects no timer, and replaces no
-     * live data.
+     * Applies a publication about the entity. This method lists, in order, what the tracker does with a message. A
+     * replayed publication starts no timer, and replaces no live data.
      *
+     * @return whether the publication was current, late or replayed, or too large for some alarms
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public void apply(Report report) {
+    public Outcome apply(Report report, Uptime uptime) {
         changed = true;
-        boolean isFirst = !isHeard();
         MessageContent content = new MessageContent(report);
-        int firstEvent = events.size();
+        boolean isFirst = !isHeard();
+
+        // 1. The timers that were due before the message fire first, so that dwell precedes exit during a backlog.
+        fireTimersBefore(report, uptime);
+
+        // 2. A will ends here. It is no sign of life, and its location dates from when the client connected.
+        if (report.isWill()) {
+            storePayload(report);
+            alarms.applyLive(content, /* isLatestFix= */ false);
+            return Outcome.APPLIED;
+        }
+
+        // 3. The payload becomes part of the latest state.
         if (report.isLive() || !silence.isEntityLive()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
             storePayload(report);
         }
+
+        // 4. The location begins and ends visits to geofences.
+        int firstEvent = events.size();
         Fix fix = report.fix();
+        boolean isLatestFix = fix != null && (report.isLive() ? live.apply(fix, report) : replayed.apply(fix, report));
+        addPayloadFields(firstEvent, content);
+
+        // 5. A live message restarts the silence timers, whatever its event time.
         if (report.isLive()) {
-            boolean isLate = fix != null && !live.apply(fix, report.topic(), report.appendedAt());
-            outcome = isLate ? Outcome.LATE : Outcome.APPLIED;
-            // The event "resumed" has the new location, but precedes the events that this location causes.
-            int geofenceEvents = events.size() - firstEvent;
-            silence.onLivePublication(report.topic(), report.appendedAt());
-            Collections.rotate(events.subList(firstEvent, events.size()), -geofenceEvents);
-        } else {
-            boolean isLate = fix != null && !replayed.apply(fix, report.topic(), report.appendedAt());
-            outcome = isLate ? Outcome.LATE : Outcome.REPLAYED;
+            restartSilenceTimers(report, firstEvent);
         }
         if (isFirst) {
             silence.reconcile();
         }
-        addPayloadFields(firstEvent, content);
+
+        // 6. The alarms test the payload. They come last, because an alarm can depend on a visit.
         if (report.isForAlarms() && report.isLive()) {
-            alarms.applyLive(content, fix != null && outcome != Outcome.LATE);
+            alarms.applyLive(content, isLatestFix);
         } else if (report.isForAlarms()) {
             alarms.applyReplayed(content);
         }
+
         if (content.hasSkippedTests()) {
-            outcome = Outcome.DEAD_LETTER;
+            return Outcome.DEAD_LETTER;
         }
+        if (fix != null && !isLatestFix) {
+            return Outcome.LATE;
+        }
+        return report.isLive() ? Outcome.APPLIED : Outcome.REPLAYED;
+    }
+
+    private void fireTimersBefore(Report report, Uptime uptime) {
+        Uptime before = uptime.before(report.appendedAt());
+        if (live.nextDue(before) <= before.until()) {
+            reconcileVisits();
+            live.fireDwellTimers(before);
+        }
+        // Whether an alarm is raised must not depend on whether a heartbeat came between its time and this publication.
+        Uptime proven = uptime.provenAt(report.appendedAt());
+        if (alarms.nextDue(proven) <= proven.until()) {
+            reconcileVisits();
+            alarms.fireTimers(proven, report.eventTime());
+        }
+    }
+
+    private void restartSilenceTimers(Report report, int firstEvent) {
+        // The event "resumed" has the new location, but precedes the events that this location causes.
+        int geofenceEvents = events.size() - firstEvent;
+        silence.onLivePublication(report.topic(), report.appendedAt());
+        Collections.rotate(events.subList(firstEvent, events.size()), -geofenceEvents);
     }
 
     /**
@@ -154,16 +184,6 @@ public final class EntityTrack {
                 content.addFieldsTo(event, rule.payload());
             }
         }
-    }
-
-    /**
-     * Applies the will of the entity's client. The payload is stored, and alarms test it, but the will does not restart
-     * the silence timers. Its location is ignored, because that location dates from when the client connected.
-     */
-    public void applyWill(Report will) {
-        changed = true;
-        storePayload(will);
-        alarms.applyWill(new MessageContent(will));
     }
 
     /**
@@ -192,14 +212,6 @@ public final class EntityTrack {
         }
     }
 
-    private void onSilenceEvent(String name, SilenceTimer timer, long time) {
-        TrackerEvent event = TrackerEvent.ofRule(name, entity, timer.getRule(), timer.getLastHeard(), time, live.fix());
-        if (!SilenceTimers.isHeard(timer)) {
-            event.payload().put("neverHeard", true);
-        }
-        events.add(event);
-    }
-
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
     public void reconcileVisits() {
         if (live.fix() != null) {
@@ -210,35 +222,15 @@ public final class EntityTrack {
         alarms.reconcile(TrackerEvent.CHANGED);
     }
 
-    public boolean isAlarmDue(Uptime uptime) {
-        return alarms.nextDue(uptime) <= uptime.until();
-    }
-
-    /** Raises the pending alarms that are due; see {@link EntityAlarms#fireTimers}. */
-    public void fireAlarmTimers(Uptime uptime, long eventTime) {
-        alarms.fireTimers(uptime, eventTime);
-    }
-
-    /** Ends the visits to moving geofences whose positions are known to have become stale, or to be forgotten. */
-    public void exitStale(Uptime uptime) {
+    /**
+     * Fires the timers that have elapsed by the end of the uptime, including those of new and changed silence rules.
+     * The caller must already have applied all publications up to that time.
+     */
+    public void fireTimers(Uptime uptime) {
+        live.fireDwellTimers(uptime);
+        alarms.fireTimers(uptime, Uptime.NEVER);
         live.exitStale(uptime.before(rules.moving().completeUntil()));
         alarms.reconcile(TrackerEvent.STALE);
-    }
-
-    public boolean isDwellDue(Uptime uptime) {
-        return live.nextDue(uptime) <= uptime.until();
-    }
-
-    /** Emits a {@code dwell} event for each geofence visit whose dwell time has elapsed by the end of the uptime. */
-    public void fireDwellTimers(Uptime uptime) {
-        live.fireDwellTimers(uptime);
-    }
-
-    /**
-     * Applies new and changed silence rules, and emits a {@code silent} event for each timer that has elapsed by the
-     * end of the uptime. The caller must already have applied all publications up to that time.
-     */
-    public void fireSilenceTimers(Uptime uptime) {
         silence.reconcile();
         silence.fire(uptime);
     }
@@ -267,16 +259,6 @@ public final class EntityTrack {
         return silence.isWatchedMember();
     }
 
-    /** Returns whether the applied publication was current, late or replayed, or too large for some alarms. */
-    public Outcome outcome() {
-        return outcome;
-    }
-
-    /** Sets whose share of the {@link EntityQuota} a new entity uses. */
-    public void setOwner(String owner) {
-        this.owner = owner;
-    }
-
     public boolean hasChanged() {
         return changed || live.hasChanged() || replayed.hasChanged() || silence.hasChanged() || alarms.hasChanged();
     }
@@ -289,10 +271,11 @@ public final class EntityTrack {
     /**
      * Returns the record to save in the state store.
      *
+     * @param owner whose share of the {@link EntityQuota} the entity uses
      * @param writtenAt the time at which the entity was last written to the Kafka topic {@code state}
      * @param written whether that write includes the entity's last change
      */
-    public TrackedEntity toRecord(long writtenAt, boolean written) {
+    public TrackedEntity toRecord(String owner, long writtenAt, boolean written) {
         return new TrackedEntity(
                 lastHeard,
                 owner,

@@ -26,6 +26,13 @@ public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> 
         return null;
     }
 
+    /** Returns the number of geofences in a collection; 0 if it has not been resolved. */
+    public int sizeOf(String collection) {
+        GeofenceCollection fixed = collections.get(collection);
+        MovingGeofences moved = moving.collection(collection);
+        return fixed != null ? fixed.size() : moved != null ? moved.size() : 0;
+    }
+
     /** Returns the properties of a geofence for the conditions of alarms; null if there is no such geofence. */
     public @Nullable Map<String, String> propertiesOf(String collection, String geofence) {
         GeofenceCollection fixed = collections.get(collection);

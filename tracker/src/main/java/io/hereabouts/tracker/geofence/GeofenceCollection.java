@@ -158,15 +158,16 @@ public final class GeofenceCollection {
         this.index = new PackedFenceIndex<>(this.members.values(), Member::boxes);
     }
 
-    public CollectionRule rule() {
+    CollectionRule rule() {
         return rule;
     }
 
-    public int size() {
+    int size() {
         return members.size();
     }
 
-    public @Nullable Member member(String id) {
+    @Nullable
+    Member member(String id) {
         return members.get(id);
     }
 

@@ -80,7 +80,7 @@ public final class GeofenceVisits {
         return new GeofenceVisits(entity, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events);
     }
 
-    public boolean isReplayed() {
+    boolean isReplayed() {
         return isReplayed;
     }
 
@@ -216,7 +216,7 @@ public final class GeofenceVisits {
      * @param latest the entity's latest fix on any topic name
      * @throws TooComplexException if the tests take too much work. No event was emitted then.
      */
-    public CollectionTrack afterChange(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
+    CollectionTrack afterChange(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
         return testAgain(collection, track, latest, timeOfChange(latest), (event, payload) -> {
             if (event == Event.ENTER) {
                 payload.put("initial", true);
@@ -310,7 +310,7 @@ public final class GeofenceVisits {
      * Emits a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime, although no new
      * fix has arrived. Returns the track in which these visits are marked as reported.
      */
-    public CollectionTrack fireDwellTimers(CollectionRule rule, CollectionTrack track, Uptime uptime) {
+    CollectionTrack fireDwellTimers(CollectionRule rule, CollectionTrack track, Uptime uptime) {
         if (nextDue(rule, track, uptime) > uptime.until()) {
             return track;
         }
@@ -331,7 +331,7 @@ public final class GeofenceVisits {
     }
 
     /** Returns when the next dwell timer of a track is due; {@link Uptime#NEVER} if none is running. */
-    public static long nextDue(CollectionRule rule, CollectionTrack track, Uptime uptime) {
+    static long nextDue(CollectionRule rule, CollectionTrack track, Uptime uptime) {
         long next = Uptime.NEVER;
         for (CollectionVisit visit : track.getVisits()) {
             next = Math.min(next, due(rule, track, visit, uptime));
@@ -340,7 +340,7 @@ public final class GeofenceVisits {
     }
 
     /** Returns when the dwell timer of a visit is due; {@link Uptime#NEVER} if it is not running. */
-    public static long due(CollectionRule rule, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
+    static long due(CollectionRule rule, CollectionTrack track, CollectionVisit visit, Uptime uptime) {
         if (track.getTimerStart() == NO_TIMER
                 || visit.getMillis() == Visit.DWELT
                 || !rule.detection().events().contains(Event.DWELL)) {

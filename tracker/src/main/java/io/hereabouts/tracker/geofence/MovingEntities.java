@@ -6,7 +6,6 @@ import io.hereabouts.rules.event.GeofenceSource;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
-import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.geofence.Trail.Position;
@@ -53,7 +52,7 @@ public final class MovingEntities {
      *     after 10 s.
      */
     public record Limits(int geofences, int positions, Duration timeout) {
-        public static final Limits DEFAULT = new Limits(200_000, 2_000_000, Duration.ofSeconds(7));
+        static final Limits DEFAULT = new Limits(200_000, 2_000_000, Duration.ofSeconds(7));
     }
 
     /** The instance for rules without moving geofences. */
@@ -106,7 +105,8 @@ public final class MovingEntities {
     }
 
     /** Returns the collection with this name; null unless it has moving geofences. */
-    public @Nullable MovingGeofences collection(String name) {
+    @Nullable
+    MovingGeofences collection(String name) {
         for (MovingGeofences collection : collections) {
             if (collection.rule().name().equals(name)) {
                 return collection;
@@ -116,7 +116,7 @@ public final class MovingEntities {
     }
 
     /** Returns the number of geofences in all collections together. */
-    public int size() {
+    int size() {
         return collections.stream().mapToInt(MovingGeofences::size).sum();
     }
 
@@ -184,13 +184,13 @@ public final class MovingEntities {
                 || !belongsHere.test(key)) {
             return false;
         }
-        Report report = Report.decode(key, record.value(), time, names);
+        Report report = Report.decode(key, record.value(), record.headers(), time, names);
         if (report.isForgetRequest()) {
             collections.forEach(collection -> collection.forget(report.entity(), time));
             return false;
         }
         Fix fix = report.fix();
-        if (fix == null || !report.isLive() || !report.changesState() || WillHeader.isIn(record.headers())) {
+        if (fix == null || !report.isLive() || !report.changesState() || report.isWill()) {
             return false;
         }
         for (MovingGeofences collection : collections) {
@@ -263,7 +263,7 @@ public final class MovingEntities {
     }
 
     /** Returns the latest time that is known to have passed. Only the thread that calls {@link #apply} may ask. */
-    public long wanted() {
+    long wanted() {
         return Math.max(newest, requested.get());
     }
 

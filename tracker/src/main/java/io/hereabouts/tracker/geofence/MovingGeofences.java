@@ -129,7 +129,7 @@ public final class MovingGeofences {
     }
 
     /** Ends the geofence of one entity. */
-    public void forget(String entity, long appendedAt) {
+    void forget(String entity, long appendedAt) {
         Trail trail = trails.get(entity);
         if (trail != null && !trail.last().isForgotten()) {
             var unused = trail.add(Position.forgotten(appendedAt));
@@ -137,7 +137,7 @@ public final class MovingGeofences {
     }
 
     /** Ends the geofences of all entities whose ids pass a test. */
-    public void forget(Predicate<String> test, long appendedAt) {
+    void forget(Predicate<String> test, long appendedAt) {
         trails.keySet().stream().filter(test).forEach(entity -> forget(entity, appendedAt));
     }
 
@@ -151,7 +151,7 @@ public final class MovingGeofences {
     }
 
     /** Returns an index of the geofences at a time for which {@link MovingEntities#awaitPositions} has succeeded. */
-    public PackedFenceIndex<Trail> indexAt(long time) {
+    PackedFenceIndex<Trail> indexAt(long time) {
         Index index = find(time);
         return (index == null ? build(time) : index).trails;
     }

@@ -5,6 +5,7 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.ReplayedSpans;
+import io.hereabouts.tracker.message.Report;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,11 @@ public final class ReplayedTrips {
     /**
      * Applies a replayed fix to its trip, and emits its events.
      *
-     * @param appendedAt the time at which Kafka stored the fix
      * @return false if the fix was ignored, because its time has already been replayed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, String topic, long appendedAt) {
+    public boolean apply(Fix reported, Report report) {
+        String topic = report.topic();
         StateFix fix = GeofenceVisits.stateAfter(null, reported);
         int index = SPANS.indexAt(trips, fix.getTime());
         ReplayedTrip before = index < 0 ? null : trips.get(index);
@@ -47,7 +48,7 @@ public final class ReplayedTrips {
             return false;
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        var unused = trip.apply(reported, topic, appendedAt);
+        var unused = trip.apply(reported, report);
         SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks()));
         changed = true;
         return true;

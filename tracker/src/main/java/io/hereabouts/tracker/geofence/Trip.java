@@ -6,6 +6,7 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
@@ -91,11 +92,11 @@ public final class Trip {
      * Applies a fix, and emits its events. A collection whose topic filter does not match only checks that the entity
      * has not left its geofences.
      *
-     * @param appendedAt the time at which Kafka stored the fix
      * @return false if the fix is late, so that the trip's last fix has not changed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, String topic, long appendedAt) {
+    public boolean apply(Fix reported, Report report) {
+        String topic = report.topic();
         StateFix latest = GeofenceVisits.stateAfter(fix, reported);
         boolean isLate = false;
         if (fix != null && latest.getTime() < fix.getTime()) {
@@ -109,8 +110,8 @@ public final class Trip {
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
             MovingVisits moving = movingVisits(rule.name());
-            if (moving != null && !isLate && moving.takesPart(reported, topic, appendedAt, latest)) {
-                put(moving.afterFix(trackOf(rule), reported, topic, appendedAt, latest));
+            if (moving != null && !isLate && moving.takesPart(reported, topic, report.appendedAt(), latest)) {
+                put(moving.afterFix(trackOf(rule), reported, topic, report.appendedAt(), latest));
             }
             GeofenceCollection collection = rules.collections().get(rule.name());
             if (collection == null) {
@@ -118,7 +119,7 @@ public final class Trip {
             }
             CollectionTrack track = trackOf(rule);
             if (collection.rule().topic().matches(topic)) {
-                put(visits.afterFix(collection, track, reported, topic, appendedAt, latest));
+                put(visits.afterFix(collection, track, reported, topic, report.appendedAt(), latest));
             } else if (track != null && !isLate) {
                 put(visits.afterFixOnOtherTopic(collection, track, latest));
             }

@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
@@ -12,6 +13,7 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param eventTime the event time of the publication; see {@link EventTimeProperty#timeOf}
  * @param appendedAt the time at which Kafka stored the publication
  * @param isLive false if the publication is marked as replayed
+ * @param isWill whether the publication is the will of the entity's client
  * @param isForAlarms false if alarms must ignore the publication
  */
 public record Report(
@@ -31,6 +34,7 @@ public record Report(
         long eventTime,
         long appendedAt,
         boolean isLive,
+        boolean isWill,
         boolean isForAlarms) {
 
     /**
@@ -38,7 +42,7 @@ public record Report(
      *
      * @throws UndecodableException if the key is not an entity id, or the value is not a valid publication
      */
-    public static Report decode(byte[] key, byte[] value, long appendedAt, UserPropertyNames names)
+    public static Report decode(byte[] key, byte[] value, Headers headers, long appendedAt, UserPropertyNames names)
             throws UndecodableException {
         try {
             String entity = EntityId.of(new String(key, StandardCharsets.UTF_8)).value();
@@ -52,6 +56,7 @@ public record Report(
                     EventTimeProperty.timeOf(publication, names),
                     appendedAt,
                     !ReplayedProperty.isIn(publication, names),
+                    WillHeader.isIn(headers),
                     /* isForAlarms= */ true);
         } catch (IllegalArgumentException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));
@@ -83,6 +88,6 @@ public record Report(
 
     /** Returns this report without the parts that can make an entity's state too large. */
     public Report withoutFixAndAlarms() {
-        return new Report(entity, publication, null, eventTime, appendedAt, isLive, /* isForAlarms= */ false);
+        return new Report(entity, publication, null, eventTime, appendedAt, isLive, isWill, /* isForAlarms= */ false);
     }
 }

@@ -15,6 +15,7 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,9 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
     }
 
     /** Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such. */
-    public Publication toPublication(String publicationId, UserPropertyNames names) {
+    public Publication toPublication(UserPropertyNames names) {
+        // The id need not be reproducible, because the transaction that writes an event commits at most once.
+        String publicationId = UUID.randomUUID().toString().replace("-", "");
         return new Publication(
                 topic,
                 fix == null ? null : new LonLat(fix.getLon(), fix.getLat(), fix.getAccuracy(), /* shown= */ true, null),

@@ -5,7 +5,9 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.SilenceTimer;
+import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,21 +37,12 @@ public final class SilenceTimers {
     /** The topic name in the timer of a member that has not published on the rule's topic filter. */
     private static final String NO_TOPIC = "";
 
-    public interface Listener {
-        /**
-         * Reports that the entity has become silent, or has resumed.
-         *
-         * @param event {@link EventTopics#SILENT} or {@link EventTopics#RESUMED}
-         * @param timer the timer as it was before the event
-         */
-        void onEvent(String event, SilenceTimer timer, long time);
-    }
-
     private final String entity;
     private final List<SilenceRule> rules;
     private final Map<String, Set<String>> membersByRule;
     private final long now;
-    private final Listener listener;
+    private final Supplier<@Nullable StateFix> lastFix;
+    private final List<TrackerEvent> events;
     private final List<LiveTopic> topics = new ArrayList<>();
     private final List<SilenceTimer> timers = new ArrayList<>();
     private boolean changed;
@@ -65,12 +59,14 @@ public final class SilenceTimers {
             RuleSet document,
             Map<String, Set<String>> membersByRule,
             long now,
-            Listener listener) {
+            Supplier<@Nullable StateFix> lastFix,
+            List<TrackerEvent> events) {
         this.entity = entity;
         this.rules = document.silenceRules();
         this.membersByRule = membersByRule;
         this.now = now;
-        this.listener = listener;
+        this.lastFix = lastFix;
+        this.events = events;
         if (stored != null) {
             if (stored.getLiveTopics() != null) {
                 topics.addAll(stored.getLiveTopics());
@@ -132,7 +128,7 @@ public final class SilenceTimers {
     }
 
     /** Returns whether a publication has started a timer. Otherwise it has run since the entity joined the rule. */
-    public static boolean isHeard(SilenceTimer timer) {
+    private static boolean isHeard(SilenceTimer timer) {
         return !timer.getTopic().equals(NO_TOPIC);
     }
 
@@ -196,8 +192,17 @@ public final class SilenceTimers {
         }
         SilenceTimer before = timers.set(index, after);
         if (before.getSilent()) {
-            listener.onEvent(EventTopics.RESUMED, before, heard.getLastHeard());
+            emit(EventTopics.RESUMED, before, heard.getLastHeard());
         }
+    }
+
+    private void emit(String name, SilenceTimer before, long time) {
+        TrackerEvent event =
+                TrackerEvent.ofRule(name, entity, before.getRule(), before.getLastHeard(), time, lastFix.get());
+        if (!isHeard(before)) {
+            event.payload().put("neverHeard", true);
+        }
+        events.add(event);
     }
 
     private int indexOf(SilenceRule rule) {
@@ -218,7 +223,7 @@ public final class SilenceTimers {
             SilenceTimer timer = all.next();
             long due = due(timer, uptime);
             if (due <= uptime.until()) {
-                listener.onEvent(EventTopics.SILENT, timer, due);
+                emit(EventTopics.SILENT, timer, due);
                 all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
                 changed = true;
             }

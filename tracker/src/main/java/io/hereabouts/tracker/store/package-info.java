@@ -1,4 +1,4 @@
-/** Maintains the files and the changelog of the state store. Start reading at {@code LocalState}. */
+/** Checks the files of the state stores, and limits their memory. Start reading at {@code LocalState}. */
 @NullMarked
 package io.hereabouts.tracker.store;
 
