@@ -77,6 +77,7 @@
               <stringType>String</stringType>
               <fieldVisibility>PRIVATE</fieldVisibility>
               <createSetters>false</createSetters>
+              <recordSpecificClass>io.hereabouts.schemas.trust.TrustedRecord</recordSpecificClass>
             </configuration>
           </execution>
         </executions>
