@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -180,9 +181,19 @@ public final class EmbeddedKafka implements AutoCloseable {
         return s;
     }
 
+    /**
+     * Returns a free port below the ephemeral range. Kafka binds the port only seconds later, and until then the
+     * operating system could give an ephemeral port to any other socket.
+     */
     private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return requireFree(ThreadLocalRandom.current().nextInt(20_000, 32_768));
+            } catch (IOException e) {
+                if (attempt == 100) {
+                    throw e;
+                }
+            }
         }
     }
 

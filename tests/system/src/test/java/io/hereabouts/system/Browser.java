@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.testkit.process.Ports;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.File;
@@ -67,6 +68,7 @@ public final class Browser implements AutoCloseable {
         }
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
+                        .usingPort(Ports.free())
                         .usingDriverExecutable(onPath("chromedriver")
                                 .orElseThrow(
                                         () -> new IllegalStateException("chromedriver is not on the PATH: install it")))

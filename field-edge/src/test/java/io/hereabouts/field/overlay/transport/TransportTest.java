@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.hereabouts.field.overlay.Message;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.StalledConnections;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -16,7 +17,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -51,9 +51,7 @@ class TransportTest {
         final Transport transport;
 
         Peer(String id, @Nullable String group, Peer... known) throws IOException {
-            try (ServerSocket free = new ServerSocket(0)) {
-                port = free.getLocalPort();
-            }
+            port = Ports.free();
             Optional<GroupKeys> keys = group == null
                     ? Optional.empty()
                     : Optional.of(GroupKeys.read(GroupKeys.issue(directory.resolve(group), List.of(EdgeId.of(id)))
