@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
 
     private static final Path ROOT = Path.of("../..");
-    private static final Pattern GUARD = Pattern.compile("`(\\w+(?:Test|IT))(?:#(\\w+))?`");
+    private static final Pattern GUARD = Pattern.compile("`(\\w+(?:Test|IT|Contract|Conformance))(?:#(\\w+))?`");
 
     @Test
     void shouldNameOnlyTestsThatRunByDefault() throws IOException {
@@ -27,14 +27,19 @@ class PromisesTest {
         for (MatchResult guard : guards) {
             boolean runs = false;
             for (Path source : sources) {
-                runs |= source.endsWith(guard.group(1) + ".java") && isUntagged(source, guard.group(2));
+                runs |= source.endsWith(guard.group(1) + ".java")
+                        && isUntagged(source, guard.group(2))
+                        && isInstantiated(source, sources);
             }
             if (!runs) {
                 missing.add(guard.group());
             }
         }
 
-        assertThat(guards).isNotEmpty();
+        assertThat(guards)
+                .map(MatchResult::group)
+                .isNotEmpty()
+                .containsAll(find("(`\\w+#\\w+`)", read("tests/README.md")));
         assertThat(missing).as("tests that do not exist, or that have a tag").isEmpty();
     }
 
@@ -55,17 +60,40 @@ class PromisesTest {
 
     /** Tests whether the class has no tag, and has the method without a tag. Without a method, nothing may have one. */
     private static boolean isUntagged(Path source, String method) throws IOException {
-        // CI runs a test with the tag core, like a test without a tag.
-        String code = Files.readString(source).replace("@Tag(\"core\")", "");
+        String code = code(source);
         if (method == null) {
             return !code.contains("@Tag(");
         }
-        int declaration = code.indexOf(" void " + method + "(");
-        // A blank line separates the annotations of a method from the previous member.
+        return declaresUntagged(code, " void " + method + "(");
+    }
+
+    /** Reads a test without the tag core, because CI runs such a test like a test without a tag. */
+    private static String code(Path source) throws IOException {
+        return Files.readString(source).replace("@Tag(\"core\")", "");
+    }
+
+    private static boolean declaresUntagged(String code, String text) {
+        int declaration = code.indexOf(text);
+        // A blank line separates the annotations of a member from the previous member.
         return declaration >= 0
                 && !code.contains("\n@Tag(")
                 && !code.substring(code.lastIndexOf("\n\n", declaration), declaration)
                         .contains("@Tag(");
+    }
+
+    /** Tests whether JUnit runs a class. An abstract class needs a subclass without a tag, which may be nested. */
+    private static boolean isInstantiated(Path source, List<Path> sources) throws IOException {
+        String name = source.getFileName().toString().replace(".java", "");
+        if (!Files.readString(source).contains("abstract class " + name + " ")) {
+            return true;
+        }
+        for (Path other : sources) {
+            if (other.toString().matches(".*(Test|IT)\\.java")
+                    && declaresUntagged(code(other), " extends " + name + " ")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<Path> testSources() throws IOException {
