@@ -28,14 +28,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** Tests the way of a message from its publisher through Kafka to the subscribers of one edge. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeliveryIT {
 
     private static final String ZONE = descriptor("zone/1");
@@ -44,24 +41,16 @@ class DeliveryIT {
     private static final long OWNER = 1_000;
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final ScriptedPipeline pipeline = stack.pipeline();
     private final Edge edge = stack.edge("e");
 
-    @BeforeAll
+    @BeforeEach
     void define() {
         pipeline.define(N, "x", "d/1");
         pipeline.owner = OWNER;
-    }
-
-    @AfterEach
-    void reset() {
-        stack.reset(edge);
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     /** Returns the last records that Kafka has about the entity. */
@@ -291,7 +280,7 @@ class DeliveryIT {
     void shouldGoOnSendingWhileOnePubackIsWithheld() throws IOException {
         MqttTestClient publisher = stack.client(edge, "p");
         byte[] receiveMaximumOf2 = {0x21, 0, 2};
-        try (RawMqtt reader = new RawMqtt(edge.port(), "127.0.0.1")) {
+        try (RawMqtt reader = new RawMqtt(edge.port())) {
             reader.connect(new byte[] {'r'}, "", "", receiveMaximumOf2);
             assertThat(reader.reason()).isZero();
             reader.subscribe(RawMqtt.userProperties(1, "neighborhood", ZONE), "t", 1);

@@ -1,8 +1,5 @@
 package io.hereabouts.bridge;
 
-import static org.awaitility.Awaitility.await;
-
-import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -19,14 +16,12 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fixture that starts edges and clients. The Kafka broker is usually shared with other tests, but each stack has its
- * own Kafka topics. The tests of a class can share a stack and its edge, if they call {@link #reset} after each test.
+ * own Kafka topics. Each test creates a stack of its own.
  */
 public final class EdgeStack implements AutoCloseable {
 
@@ -59,7 +54,7 @@ public final class EdgeStack implements AutoCloseable {
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private final List<MqttTestClient> clients = new ArrayList<>();
-    private final Map<Counter, Double> countsAtReset = new HashMap<>();
+
     private @Nullable ScriptedPipeline pipeline;
 
     public EdgeStack() {
@@ -116,34 +111,6 @@ public final class EdgeStack implements AutoCloseable {
         return client;
     }
 
-    /**
-     * Prepares the stack for the next test: disconnects the clients, ends all sessions, resets the pipeline, and lets
-     * {@link #count} begin at zero. Retained messages and the records in Kafka remain.
-     */
-    void reset(Edge edge) {
-        closeClients();
-        pipeline().reset();
-        try (MqttTestClient last = MqttTestClient.connected(edge.port(), "reset")) {
-            // The edge sends this SUBACK only after it has read all earlier deliveries.
-            last.subscribe("reset", MqttQos.AT_MOST_ONCE);
-        }
-        for (String key : sessionKeys(SessionKey.CLAIM)) {
-            MqttTestClient.connected(edge.port(), key.substring(0, key.indexOf('\0')))
-                    .close();
-        }
-        await().until(() -> pipeline().interests().isEmpty() && subscriptions().isEmpty());
-        for (Meter meter : registry.getMeters()) {
-            if (meter instanceof Counter counter) {
-                countsAtReset.put(counter, counter.count());
-            }
-        }
-    }
-
-    private void closeClients() {
-        clients.forEach(MqttTestClient::close);
-        clients.clear();
-    }
-
     /** Returns a descriptor with one stage that selects detectors by the given reference. */
     static String descriptor(String reference) {
         return "{\"stages\":[{\"references\":[\"" + reference + "\"],\"categories\":[\"detector\"]}]}";
@@ -159,10 +126,10 @@ public final class EdgeStack implements AutoCloseable {
         }
     }
 
-    /** Returns the sum of the matching counters of all edges, since the last {@link #reset}. */
+    /** Returns the sum of the matching counters of all edges. */
     double count(String name, String... tags) {
         return registry.find(name).tags(tags).counters().stream()
-                .mapToDouble(counter -> counter.count() - countsAtReset.getOrDefault(counter, 0.0))
+                .mapToDouble(Counter::count)
                 .sum();
     }
 
@@ -246,7 +213,7 @@ public final class EdgeStack implements AutoCloseable {
 
     @Override
     public void close() {
-        closeClients();
+        clients.forEach(MqttTestClient::close);
         while (!closers.isEmpty()) {
             closers.pop().run();
         }

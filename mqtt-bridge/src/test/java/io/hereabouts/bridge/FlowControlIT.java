@@ -48,7 +48,7 @@ class FlowControlIT {
                 IntStream.range(0, 2_000).mapToObj(String::valueOf).toList();
         var released = new CompletableFuture<Void>();
 
-        try (RawMqtt flood = new RawMqtt(edge.port(), "127.0.0.1")) {
+        try (RawMqtt flood = new RawMqtt(edge.port())) {
             flood.connect(new byte[] {'f'}, "", "", new byte[0]);
             assertThat(flood.reason()).isZero();
             edge.lifecycle.loop().execute(released::join);

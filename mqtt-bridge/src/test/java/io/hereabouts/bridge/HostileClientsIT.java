@@ -9,6 +9,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
@@ -24,16 +25,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import javax.management.ObjectName;
 import org.assertj.core.api.ThrowingConsumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,25 +44,43 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that a hostile client can harm neither the edge nor other clients. After each attack, other clients must still
  * be served.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostileClientsIT {
 
     private static final byte[] NO_PROPERTIES = {};
+    private static final String ATTACKER = "192.0.2.66";
 
+    @AutoClose
     private SecuredStack secured;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory);
     }
 
-    @AfterAll
-    void stop() {
-        secured.close();
+    private RawMqtt raw() throws IOException {
+        return new RawMqtt(secured.port(MqttListener.TCP));
     }
 
-    private RawMqtt raw(String from) throws IOException {
-        return new RawMqtt(secured.port(MqttListener.TCP), from);
+    /** Starts an edge that takes the address of each client from a PROXY header. */
+    private Edge startProxiedEdge() {
+        var listeners = new Listeners(
+                "localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 0, /* proxyProtocol= */ true);
+        return secured.another("proxied", config -> config.listen(listeners));
+    }
+
+    private static RawMqtt rawFrom(String address, Edge proxied) throws IOException {
+        RawMqtt client = new RawMqtt(proxied.port());
+        client.send(utf8("PROXY TCP4 " + address + " 192.0.2.1 4000 1883\r\n"));
+        return client;
+    }
+
+    private static void otherAddressesAreServed(Edge proxied) throws IOException {
+        try (RawMqtt alice = rawFrom("192.0.2.8", proxied)) {
+            alice.connect(utf8("served"), "alice", "secret", NO_PROPERTIES);
+            assertThat(alice.reason()).isZero();
+            alice.sendQos1("traffic/alice/a", "vehicle/alice", "x");
+            assertThat(alice.answer()).isEqualTo("PUBACK 00");
+        }
     }
 
     private static byte[] utf8(String text) {
@@ -75,13 +95,14 @@ class HostileClientsIT {
 
     @Test
     void shouldServeOthersWhileOneAddressFloodsTheEdgeWithConnects() throws Exception {
+        Edge proxied = startProxiedEdge();
         int connects = 400;
         ExecutorService threads = Executors.newFixedThreadPool(40);
         try {
             List<CompletableFuture<Integer>> flood = IntStream.range(0, connects)
                     .mapToObj(i -> CompletableFuture.supplyAsync(
                             () -> {
-                                try (RawMqtt client = raw("127.0.0.2")) {
+                                try (RawMqtt client = rawFrom(ATTACKER, proxied)) {
                                     client.connect(utf8("flood" + i), "alice", "guess" + i, NO_PROPERTIES);
                                     return client.reason();
                                 } catch (IOException e) {
@@ -90,7 +111,7 @@ class HostileClientsIT {
                             },
                             threads))
                     .toList();
-            othersAreServed();
+            otherAddressesAreServed(proxied);
             List<Integer> codes = flood.stream().map(CompletableFuture::join).toList();
             assertThat(codes).contains(0x86).isSubsetOf(0x86, 0x89, 0x9F);
             long checked = codes.stream().filter(code -> code == 0x86).count();
@@ -98,7 +119,7 @@ class HostileClientsIT {
         } finally {
             threads.shutdownNow();
         }
-        othersAreServed();
+        otherAddressesAreServed(proxied);
     }
 
     @Test
@@ -107,7 +128,7 @@ class HostileClientsIT {
                 client -> client.sendQos1("traffic/alice/smuggled", "vehicle/alice", "x"),
                 client -> client.subscribe("chat/smuggled"));
         for (ThrowingConsumer<RawMqtt> request : requests) {
-            try (RawMqtt client = raw("127.0.0.7")) {
+            try (RawMqtt client = raw()) {
                 request.accept(client);
                 assertThat(client.reason()).as("the connection is closed").isEqualTo(-1);
             }
@@ -124,7 +145,7 @@ class HostileClientsIT {
 
     /** Sends a packet right after a CONNECT with a wrong password, without waiting for the CONNACK. */
     private void assertClosedAfterAWrongPassword(ThrowingConsumer<RawMqtt> packet) throws IOException {
-        try (RawMqtt client = raw("127.0.0.7")) {
+        try (RawMqtt client = raw()) {
             client.connect(utf8("first"), "root", "guess", NO_PROPERTIES);
             packet.accept(client);
             assertThat(client.reason()).isNotZero();
@@ -148,13 +169,13 @@ class HostileClientsIT {
     @Test
     void shouldLetNobodyDisturbAClientByItsId() throws Exception {
         try (MqttTestClient alice = secured.connected("victim", "alice");
-                RawMqtt publisher = raw("127.0.0.1")) {
+                RawMqtt publisher = raw()) {
             publisher.connect(utf8("publishing victim"), "alice", "secret", NO_PROPERTIES);
             assertThat(publisher.reason()).isZero();
             assertThat(publisher.publishQos2(1, "traffic/alice/a", "vehicle/alice", "exactly once"))
                     .isZero();
             for (int i = 0; i < 20; i++) {
-                try (RawMqtt client = raw("127.0.0.3")) {
+                try (RawMqtt client = raw()) {
                     client.connect(
                             utf8(i % 2 == 0 ? "victim" : "publishing victim"), "alice", "guess" + i, NO_PROPERTIES);
                     assertThat(client.reason()).isEqualTo(0x86);
@@ -179,7 +200,7 @@ class HostileClientsIT {
         secured.apply(secured.text().replace("jwks-file: keys.json", "jwks-url: http://localhost:1/keys.json"));
         try {
             for (int i = 0; i < 100; i++) {
-                try (RawMqtt client = raw("127.0.0.5")) {
+                try (RawMqtt client = raw()) {
                     client.connect(utf8("carol"), "carol", token, NO_PROPERTIES);
                     assertThat(client.reason()).as("CONNECT %d", i).isEqualTo(0x88);
                 }
@@ -193,7 +214,7 @@ class HostileClientsIT {
     @Test
     void shouldAuthorizeAPublishByTheTopicOfItsAlias() throws Exception {
         try (MqttTestClient root = secured.connected("root", "root");
-                RawMqtt alice = raw("127.0.0.1")) {
+                RawMqtt alice = raw()) {
             root.subscribe("traffic/#", MqttQos.AT_LEAST_ONCE);
             await().until(() -> secured.pipeline.interests().stream()
                     .anyMatch(interest -> interest.topicFilter().value().equals("traffic/#")));
@@ -219,7 +240,7 @@ class HostileClientsIT {
         byte[] neighborhood = RawMqtt.userProperties(
                 1, "neighborhood", "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"zone\"]}]}");
         for (byte[] properties : List.of(NO_PROPERTIES, neighborhood)) {
-            try (RawMqtt client = raw("127.0.0.1")) {
+            try (RawMqtt client = raw()) {
                 client.connect(utf8("no-local"), "alice", "secret", NO_PROPERTIES);
                 assertThat(client.reason()).isZero();
                 client.subscribe(properties, "$share/g/chat/alice", noLocal);
@@ -236,7 +257,7 @@ class HostileClientsIT {
         for (byte[] id : List.of(
                 new byte[] {'a', 0, 'b'}, new byte[] {(byte) 0xFF}, new byte[] {(byte) 0xED, (byte) 0xA0, (byte) 0x80
                 })) {
-            try (RawMqtt client = raw("127.0.0.1")) {
+            try (RawMqtt client = raw()) {
                 client.connect(id, "alice", "secret", NO_PROPERTIES);
                 assertThat(client.reason()).isNotZero();
             }
@@ -262,15 +283,15 @@ class HostileClientsIT {
 
     @Test
     void shouldRefuseABombOfUserProperties() throws Exception {
-        try (RawMqtt client = raw("127.0.0.1")) {
+        try (RawMqtt client = raw()) {
             client.connect(utf8("bomb"), "alice", "secret", RawMqtt.userProperties(700_000, "", ""));
             assertThat(client.reason()).isNotZero();
         }
-        try (RawMqtt client = raw("127.0.0.1")) {
+        try (RawMqtt client = raw()) {
             client.connect(utf8("bomb"), "alice", "secret", RawMqtt.userProperties(80, "a", "x".repeat(65_000)));
             assertThat(client.reason()).isNotZero();
         }
-        try (RawMqtt client = raw("127.0.0.1")) {
+        try (RawMqtt client = raw()) {
             client.connect(utf8("bomb"), "alice", "secret", NO_PROPERTIES);
             assertThat(client.reason()).isZero();
             // This PUBLISH is larger than mqtt.max-packet.
@@ -282,7 +303,7 @@ class HostileClientsIT {
 
     @Test
     void shouldSayThatAPacketIsTooLarge() throws Exception {
-        try (RawMqtt client = raw("127.0.0.1")) {
+        try (RawMqtt client = raw()) {
             client.connect(utf8("large"), "alice", "secret", NO_PROPERTIES);
             assertThat(client.reason()).isZero();
             client.sendQos1("traffic/alice/a", "vehicle/alice", "x".repeat(EdgeConfig.MAX_PACKET));
@@ -293,14 +314,16 @@ class HostileClientsIT {
 
     @Test
     void shouldSurviveManyBombsOfUserPropertiesAtOnce() throws Exception {
+        // The password is right and the packet is small enough, so only the number of properties is refused.
         byte[] bomb = RawMqtt.userProperties(350_000, "", "");
+        assertThat(bomb.length).isLessThan(EdgeConfig.MAX_PACKET - 100);
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try {
             List<CompletableFuture<Integer>> bombs = IntStream.range(0, 8)
                     .mapToObj(i -> CompletableFuture.supplyAsync(
                             () -> {
-                                try (RawMqtt client = raw("127.0.0.4")) {
-                                    client.connect(utf8("bomb" + i), "alice", "guess", bomb);
+                                try (RawMqtt client = raw()) {
+                                    client.connect(utf8("bomb" + i), "alice", "secret", bomb);
                                     return client.reason();
                                 } catch (IOException e) {
                                     throw new UncheckedIOException(e);
@@ -308,7 +331,7 @@ class HostileClientsIT {
                             },
                             threads))
                     .toList();
-            assertThat(bombs.stream().map(CompletableFuture::join)).allMatch(code -> code != 0);
+            assertThat(bombs.stream().map(CompletableFuture::join)).containsOnly(0x95);
         } finally {
             threads.shutdownNow();
         }
@@ -347,7 +370,7 @@ class HostileClientsIT {
     @Test
     void shouldGrantNothingBesideAMalformedTopicFilter() throws Exception {
         for (String malformed : List.of("$share/g", "$share/g/", "$share//a", "a/#/b", "a+", "$share")) {
-            try (RawMqtt client = raw("127.0.0.1")) {
+            try (RawMqtt client = raw()) {
                 client.connect(utf8("malformed"), "watcher", "secret", NO_PROPERTIES);
                 assertThat(client.reason()).isZero();
                 client.subscribe(malformed, "traffic/#");
@@ -363,7 +386,7 @@ class HostileClientsIT {
     @Test
     void shouldLetAClientBackWhoseSessionIsJustEnding() throws Exception {
         for (int i = 0; i < 50; i++) {
-            try (RawMqtt client = raw("127.0.0.1")) {
+            try (RawMqtt client = raw()) {
                 client.connect(utf8("hasty"), "watcher", "secret", NO_PROPERTIES);
                 assertThat(client.reason()).as("connection %d", i).isZero();
             }
@@ -382,15 +405,16 @@ class HostileClientsIT {
 
     @Test
     void shouldForgetRefusedConnects() throws Exception {
+        Edge proxied = startProxiedEdge();
         int connects = 200;
         for (int i = 0; i < connects; i++) {
-            try (RawMqtt client = raw("127.0.0.6")) {
+            try (RawMqtt client = rawFrom(ATTACKER, proxied)) {
                 client.send(0x10, connectOfMqtt3(utf8("refused" + i), utf8("a")));
                 assertThat(client.reason()).isPositive();
             }
         }
         await().untilAsserted(() -> {
-            othersAreServed();
+            otherAddressesAreServed(proxied);
             assertThat(live("io.hereabouts.bridge.listener.ConnectionHandler")).isLessThan(connects / 2);
         });
     }

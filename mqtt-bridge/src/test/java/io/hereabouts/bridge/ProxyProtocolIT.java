@@ -15,33 +15,28 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests an edge with {@code mqtt.proxy-protocol} behind a real HAProxy. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProxyProtocolIT {
 
     private static final int BAD_PASSWORD = 0x86;
     private static final int RATE_EXCEEDED = 0x9F;
 
+    @AutoClose
     private final CapturedLog audit = new CapturedLog(Audit.LOGGER);
+
+    @AutoClose
     private SecuredStack secured;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory, new EdgeStack(), true);
-    }
-
-    @AfterAll
-    void stop() {
-        audit.close();
-        secured.close();
     }
 
     @ParameterizedTest
@@ -49,7 +44,7 @@ class ProxyProtocolIT {
     void shouldAuditTheAddressOfTheClientOnEveryListener(MqttListener kind) throws Exception {
         for (Header header : List.of(Header.PROXY_V1, Header.PROXY_V2)) {
             String id = kind + "-" + header;
-            try (HaProxy haproxy = before(kind, header);
+            try (HaProxy haproxy = before(kind, header, "192.0.2.7");
                     MqttTestClient right = client(haproxy, kind, id, "secret")) {
                 assertThat(right.tryConnect()).isZero();
                 // The login is retried because, after many lines in one second, the audit log omits the rest of that
@@ -57,7 +52,7 @@ class ProxyProtocolIT {
                 await().untilAsserted(() -> {
                     assertThat(client(haproxy, kind, id, "wrong").tryConnect()).isEqualTo(BAD_PASSWORD);
                     assertThat(audit.lines())
-                            .anyMatch(line -> line.contains(id) && line.contains(" address=127.0.0.7 "));
+                            .anyMatch(line -> line.contains(id) && line.contains(" address=192.0.2.7 "));
                 });
             }
         }
@@ -65,51 +60,44 @@ class ProxyProtocolIT {
 
     @Test
     void shouldLockOutOnlyTheClientWithTheWrongPasswords() throws Exception {
-        try (HaProxy haproxy = before(MqttListener.TCP, Header.PROXY_V2)) {
+        try (HaProxy ofAttacker = before(MqttListener.TCP, Header.PROXY_V2, "192.0.2.66");
+                HaProxy ofOther = before(MqttListener.TCP, Header.PROXY_V2, "192.0.2.8")) {
             await().pollInterval(Duration.ofMillis(1))
                     .atMost(Duration.ofMinutes(1))
-                    .until(() -> login(haproxy.port(), "127.0.0.66", "wrong") == RATE_EXCEEDED);
+                    .until(() -> login(ofAttacker.port(), "wrong") == RATE_EXCEEDED);
 
             // Ten failures exceed what the rate limiter refills meanwhile, so they would be limited if both clients
             // counted as one address.
             for (int i = 0; i < 10; i++) {
-                assertThat(login(haproxy.port(), "127.0.0.8", "wrong")).isEqualTo(BAD_PASSWORD);
+                assertThat(login(ofOther.port(), "wrong")).isEqualTo(BAD_PASSWORD);
             }
-            assertThat(login(haproxy.port(), "127.0.0.8", "secret")).isZero();
+            assertThat(login(ofOther.port(), "secret")).isZero();
         }
     }
 
     @Test
     void shouldCloseAConnectionWithoutHeaderButStayReady() throws Exception {
-        assertThat(login(secured.port(MqttListener.TCP), "127.0.0.1", "secret")).isEqualTo(-1);
+        assertThat(login(secured.port(MqttListener.TCP), "secret")).isEqualTo(-1);
 
         await().untilAsserted(() -> assertThat(secured.edge.notReady()).isEmpty());
         assertThat(secured.refused("connection", "no_proxy_header")).isEqualTo(1);
     }
 
-    private HaProxy before(MqttListener kind, Header header) throws InterruptedException {
-        return HaProxy.start(header, List.of(Backend.unchecked(secured.port(kind))));
+    private HaProxy before(MqttListener kind, Header header, String clientAddress) throws InterruptedException {
+        return HaProxy.start(header, clientAddress, List.of(Backend.unchecked(secured.port(kind))));
     }
 
     private MqttTestClient client(HaProxy haproxy, MqttListener kind, String id, String password) {
         return MqttTestClient.builder(haproxy.port(), id)
                 .credentials("alice", password)
-                .configure(options -> secured.by(kind, null)
-                        .apply(options)
-                        .serverPort(haproxy.port())
-                        .transportConfig()
-                        .localAddress("127.0.0.7")
-                        .applyTransportConfig())
+                .configure(options -> secured.by(kind, null).apply(options).serverPort(haproxy.port()))
                 .build();
     }
 
-    /**
-     * Connects as alice from the given address. Returns the reason code of the CONNACK, or -1 if the connection closes
-     * first.
-     */
-    private static int login(int port, String from, String password) throws IOException {
-        try (RawMqtt client = new RawMqtt(port, from)) {
-            client.connect(from.getBytes(UTF_8), "alice", password, new byte[0]);
+    /** Connects as alice. Returns the reason code of the CONNACK, or -1 if the connection closes first. */
+    private static int login(int port, String password) throws IOException {
+        try (RawMqtt client = new RawMqtt(port)) {
+            client.connect("alice".getBytes(UTF_8), "alice", password, new byte[0]);
             return client.reason();
         }
     }

@@ -20,17 +20,14 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /**
  * Tests that reconciliation repairs the inconsistent records that a crash between two writes or a lost connection
- * leaves in Kafka. Each test covers one kind. All tests share one edge, which finds the first of these records when it
- * starts.
+ * leaves in Kafka. Each test covers one kind. The edge finds the first of these records when it starts.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReconciliationIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -38,11 +35,13 @@ class ReconciliationIT {
     private static final EdgeId E = EdgeId.of("e");
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final ScriptedPipeline pipeline = stack.pipeline();
     private @Nullable Edge started;
 
-    @BeforeAll
+    @BeforeEach
     void crash() {
         pipeline.define(N1, "a1", "a2");
         Edge first = stack.edge("e");
@@ -56,11 +55,6 @@ class ReconciliationIT {
                 .forEach(key -> write(stack.topics.sessions(), key.getBytes(StandardCharsets.UTF_8), null));
         write(stack.topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
         started = stack.edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     private Edge edge() {

@@ -324,7 +324,7 @@ class RefusalsIT {
         byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
         List<Integer> answers = new ArrayList<>();
         for (int session = 0; session < 3; session++) {
-            try (RawMqtt client = new RawMqtt(EDGE.port(), "127.0.0.1")) {
+            try (RawMqtt client = new RawMqtt(EDGE.port())) {
                 client.connect("anew".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry);
                 assertThat(client.reason()).isZero();
                 answers.add(client.publishQos2(1, "a", "known", "session " + session));

@@ -33,13 +33,11 @@ import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoamingIT {
 
     private static final String ZONE = descriptor("zone/1");
@@ -47,20 +45,17 @@ class RoamingIT {
     private static final MqttQos QOS_2 = MqttQos.EXACTLY_ONCE;
     private static final long HOUR = 3_600;
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final ScriptedPipeline pipeline = stack.pipeline();
     private final Edge east = edge("east");
     private final Edge west = edge("west");
     private final MqttTestClient publisher = stack.client(west, "publisher");
 
-    @BeforeAll
+    @BeforeEach
     void define() {
         pipeline.define(neighborhood(ZONE), "x");
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     private Edge edge(String id) {

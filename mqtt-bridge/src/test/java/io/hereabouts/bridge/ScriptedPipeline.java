@@ -29,15 +29,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -69,7 +65,7 @@ public final class ScriptedPipeline implements AutoCloseable {
     private final Map<NeighborhoodId, Set<String>> world = new ConcurrentHashMap<>();
     private final Map<Interest, InterestRequest> interests = new ConcurrentHashMap<>();
     private final Thread thread = new Thread(this::run, "scripted-pipeline");
-    private final Queue<CompletableFuture<Void>> waitingForEnd = new ConcurrentLinkedQueue<>();
+
     private long version;
     private volatile boolean closed;
 
@@ -101,18 +97,6 @@ public final class ScriptedPipeline implements AutoCloseable {
         return Set.copyOf(interests.keySet());
     }
 
-    /** Waits until all publications so far are processed, and then answers and routes everything again. */
-    void reset() {
-        var atEnd = new CompletableFuture<Void>();
-        waitingForEnd.add(atEnd);
-        atEnd.orTimeout(1, TimeUnit.MINUTES).join();
-        silentFor.clear();
-        refusals.clear();
-        requests.clear();
-        sendApplied = true;
-        route = true;
-    }
-
     /** Writes an arbitrary record to the deliveries of an edge. */
     void send(EdgeId edge, String key, byte[] value) {
         send(topics.deliveries(edge), 0, key.getBytes(StandardCharsets.UTF_8), value);
@@ -141,20 +125,12 @@ public final class ScriptedPipeline implements AutoCloseable {
                     consumer.commitSync();
                     uncommitted = false;
                 }
-                if (!waitingForEnd.isEmpty() && isAtEnd()) {
-                    waitingForEnd.remove().complete(null);
-                }
             }
         } catch (WakeupException e) {
             // The pipeline is being closed.
         } catch (UndecodableException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private boolean isAtEnd() {
-        return consumer.endOffsets(consumer.assignment()).entrySet().stream()
-                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
     private void interest(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {

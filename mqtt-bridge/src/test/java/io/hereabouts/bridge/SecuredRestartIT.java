@@ -8,9 +8,8 @@ import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,25 +20,16 @@ class SecuredRestartIT {
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
     @TempDir
-    static Path directory;
+    Path directory;
 
-    private static SecuredStack secured;
+    @AutoClose
+    private SecuredStack secured;
 
     private final CapturedLog audit = new CapturedLog(Audit.LOGGER);
 
-    @BeforeAll
-    static void open() {
-        secured = new SecuredStack(directory);
-    }
-
-    @AfterAll
-    static void close() {
-        secured.close();
-    }
-
     @BeforeEach
-    void restoreTheFile() {
-        secured.apply(secured.text());
+    void open() {
+        secured = new SecuredStack(directory);
     }
 
     @AfterEach
@@ -48,7 +38,7 @@ class SecuredRestartIT {
     }
 
     /** Creates an offline session with one queued message. Its topic filter is {@code own/} and the client id. */
-    private static void leaveSession(Edge edge, String clientId, String user) {
+    private void leaveSession(Edge edge, String clientId, String user) {
         try (MqttTestClient client = secured.client(edge, clientId, user).startSession(600)) {
             client.subscribe("own/" + clientId, QOS_1);
         }
@@ -56,7 +46,7 @@ class SecuredRestartIT {
     }
 
     /** Publishes a message, and waits until the edge has read its delivery. */
-    private static void publish(Edge edge, String topic, String text, String... properties) {
+    private void publish(Edge edge, String topic, String text, String... properties) {
         try (MqttTestClient root = secured.client(edge, "speaker", "root").connect()) {
             root.subscribe(topic, QOS_1);
             root.publish(topic, QOS_1, text, properties);
@@ -69,7 +59,7 @@ class SecuredRestartIT {
      *
      * @param lost the expected values of {@code messages-lost} in the first message of the new session
      */
-    private static void assertNewSession(Edge edge, String clientId, String user, String... lost) {
+    private void assertNewSession(Edge edge, String clientId, String user, String... lost) {
         MqttTestClient client = secured.client(edge, clientId, user);
         assertThat(client.resumeSession(600)).isFalse();
         publish(edge, "own/" + clientId, "to nobody");
@@ -119,7 +109,7 @@ class SecuredRestartIT {
         }
     }
 
-    private static String withAnotherRoleFor(String user) {
+    private String withAnotherRoleFor(String user) {
         return secured.text().replaceFirst("(  " + user + ":.*driver)", "$1, watcher");
     }
 

@@ -28,28 +28,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that an edge admits clients, and lets them publish and subscribe, exactly as the security file says. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecurityIT {
 
+    @AutoClose
     private SecuredStack secured;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        secured.close();
     }
 
     private static int puback(MqttTestClient client, Mqtt5Publish publish) {
@@ -110,7 +104,7 @@ class SecurityIT {
     void shouldDelayMessagesUntilTheRateLimitOfTheRoleIsLifted() throws Exception {
         String unlimited = secured.text();
         secured.apply(unlimited.replace("driver:\n", "driver:\n    messages-per-second: 0.001\n"));
-        try (RawMqtt slowed = new RawMqtt(secured.edge.port(), "127.0.0.1")) {
+        try (RawMqtt slowed = new RawMqtt(secured.edge.port())) {
             slowed.send("CONNECT { 'MQTT' 05 C2 0000 {} 'slowed' 'bob' 'secret' }");
             assertThat(slowed.answer()).isEqualTo("CONNACK 00");
 
@@ -139,7 +133,7 @@ class SecurityIT {
 
     /** Publishes without a client id and leaves at once, as mosquitto_pub does. Returns the answer to the CONNECT. */
     private String publishOnce(String end) throws Exception {
-        try (RawMqtt device = new RawMqtt(secured.edge.port(), "127.0.0.1")) {
+        try (RawMqtt device = new RawMqtt(secured.edge.port())) {
             device.send("CONNECT { 'MQTT' 05 C2 0000 {} '' 'bob' 'secret' }");
             String answer = device.answer();
             if (answer.equals("CONNACK 00")) {

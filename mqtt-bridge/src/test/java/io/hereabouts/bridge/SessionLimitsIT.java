@@ -55,7 +55,7 @@ class SessionLimitsIT {
             }
             Edge edge = stack.edge("e", config -> config.set("mqtt.max-session-expiry", "1s"));
 
-            try (RawMqtt mqtt3 = new RawMqtt(edge.port(), "127.0.0.1");
+            try (RawMqtt mqtt3 = new RawMqtt(edge.port());
                     MqttTestClient mqtt5 = MqttTestClient.create(edge.port(), "five")) {
                 mqtt3.send("CONNECT { 'MQTT' 04 00 0000 'three' }");
                 assertThat(mqtt3.reason()).isZero();
@@ -84,7 +84,7 @@ class SessionLimitsIT {
 
     /** Leaves an offline session with a subscription and a delayed will. Returns the reason code of the CONNACK. */
     private static int leaveSession(Edge edge, String id, String user) throws IOException {
-        try (RawMqtt client = new RawMqtt(edge.port(), "127.0.0.1")) {
+        try (RawMqtt client = new RawMqtt(edge.port())) {
             client.send(("CONNECT { 'MQTT' 05 C4 0000 { session-expiry 00000E10 } '%s'"
                             + " { will-delay 00000E10 } 'chat/%s' 'gone' '%s' 'secret' }")
                     .formatted(id, user, user));

@@ -135,7 +135,7 @@ class SessionRestartIT {
     void shouldResumeAClientThatWasInTheMiddleOfAQos2Exchange() throws Exception {
         Edge first = stack.edge("e");
         MqttTestClient publisher = stack.client(first, "p");
-        try (RawMqtt leaves = new RawMqtt(first.port(), "127.0.0.1")) {
+        try (RawMqtt leaves = new RawMqtt(first.port())) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
             leaves.connect("leaves".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry);
             assertThat(leaves.reason()).isZero();
@@ -161,7 +161,7 @@ class SessionRestartIT {
         assertThat(RawMqtt.inSession(first.port(), true, "t", "x", "same")).isZero();
         first.close();
 
-        try (RawMqtt back = new RawMqtt(stack.edge("e").port(), "127.0.0.1")) {
+        try (RawMqtt back = new RawMqtt(stack.edge("e").port())) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
             back.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, false);
             assertThat(back.reason()).isZero();

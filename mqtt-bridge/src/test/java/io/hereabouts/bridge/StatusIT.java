@@ -22,43 +22,29 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
 
 /** Tests that a client is notified of the status of its own neighborhoods, and not of those of other clients. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StatusIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final String ALL = "$hereabouts/neighborhoods/#";
     private static final String HERE = "$hereabouts/neighborhoods/here";
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final ScriptedPipeline pipeline = stack.pipeline();
     private final Edge edge = stack.edge("e");
-    private String zone;
-    private NeighborhoodId zoneId;
+    private final String zone = descriptor("zone/1");
+    private final NeighborhoodId zoneId = neighborhood(zone);
 
     /** Each test has its own neighborhood, because the edge remembers the last status of a neighborhood. */
     @BeforeEach
-    void define(TestInfo test) {
-        zone = descriptor("zone/" + test.getDisplayName());
-        zoneId = neighborhood(zone);
+    void define() {
         pipeline.define(zoneId, "a1", "a2");
-    }
-
-    @AfterEach
-    void reset() {
-        stack.reset(edge);
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     private void sendStatus(long worldVersion, int entities, List<String> missing) {

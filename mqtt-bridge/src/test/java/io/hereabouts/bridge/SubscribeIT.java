@@ -31,16 +31,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests when an edge answers a SUBSCRIBE or an UNSUBSCRIBE, and what it then keeps in Kafka. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SubscribeIT {
 
     private static final String ONE = descriptor("zone/1");
@@ -50,25 +47,16 @@ class SubscribeIT {
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final int PINGREQ = 0xC0;
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final ScriptedPipeline pipeline = stack.pipeline();
     private final Edge edge = edge("e", Duration.ofMinutes(5));
-    private final Edge impatient = edge("impatient", Duration.ofSeconds(1));
 
-    @BeforeAll
+    @BeforeEach
     void define() {
         pipeline.define(N1, "a1", "a2", "a3", "a4", "both");
         pipeline.define(N2, "b1", "both");
-    }
-
-    @AfterEach
-    void reset() {
-        stack.reset(edge);
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     private Edge edge(String id, Duration subscribeTimeout) {
@@ -105,6 +93,7 @@ class SubscribeIT {
 
     @Test
     void shouldRefuseWhatIsNotActiveInTimeAndLeaveNothing() {
+        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(impatient, "c");
         Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
@@ -142,6 +131,7 @@ class SubscribeIT {
 
     @Test
     void shouldLeaveNothingOfAClientThatGoesWhileItWaits() {
+        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(impatient, "c");
         CompletableFuture<Mqtt5SubAck> suback =
@@ -334,6 +324,7 @@ class SubscribeIT {
 
     @Test
     void shouldRefuseAPlainSubscriptionThatNoRouterConfirms() {
+        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.sendApplied = false;
         var mqtt3 = Mqtt3Client.builder().serverPort(impatient.port()).buildBlocking();
         mqtt3.connect();

@@ -24,11 +24,10 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Sends small packets that could cause much work. After each of them, other clients must be able to connect, subscribe
  * and receive.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnboundedWorkIT {
 
@@ -49,20 +47,16 @@ class UnboundedWorkIT {
 
     private static final String DEEP_TOPIC = "a/".repeat(29_999) + "a";
 
+    @AutoClose
     private SecuredStack secured;
 
     private static String sum(String term, int count) {
         return "(" + String.join("+", Collections.nCopies(count, term)) + ")";
     }
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        secured.close();
     }
 
     /**
@@ -173,7 +167,7 @@ class UnboundedWorkIT {
 
     @Test
     void shouldTellAClientThatItHasExceededItsCpuQuota() {
-        // The other clients of this user would share the exhausted quota, so no other test uses it.
+        // This client has a user of its own, because all clients of a user share the exhausted quota.
         String token = secured.issuer.token("spendthrift", Instant.now().plusSeconds(3_600), "all");
         try (MqttTestClient costly = secured.client("costly", null, token).startSession(3_600)) {
             costly.subscribe("large", AT_LEAST_ONCE, "content-filter", "payload.matches('[ab]{250}c')");

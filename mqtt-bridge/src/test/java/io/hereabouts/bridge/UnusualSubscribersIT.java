@@ -15,16 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests subscribers whose behavior MQTT 5 allows, although few clients behave that way. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnusualSubscribersIT {
 
     private static final String ZONE = EdgeStack.descriptor("zone/1");
@@ -32,7 +29,9 @@ class UnusualSubscribersIT {
     private static final byte[] SESSION = {0x11, 0, 0, 0, 60};
     private static final byte[] SESSION_AND_PACKETS_OF_256 = {0x11, 0, 0, 0, 60, 0x27, 0, 0, 1, 0};
 
+    @AutoClose
     private final EdgeStack stack = new EdgeStack();
+
     private final Edge edge = stack.edge("e");
     private MqttTestClient publisher;
 
@@ -40,16 +39,6 @@ class UnusualSubscribersIT {
     void start() {
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
         publisher = stack.client(edge, "publisher");
-    }
-
-    @AfterEach
-    void reset() {
-        stack.reset(edge);
-    }
-
-    @AfterAll
-    void close() {
-        stack.close();
     }
 
     @Test
@@ -206,7 +195,7 @@ class UnusualSubscribersIT {
     }
 
     private RawMqtt reader(byte[] properties) throws IOException {
-        RawMqtt reader = new RawMqtt(edge.port(), "127.0.0.1");
+        RawMqtt reader = new RawMqtt(edge.port());
         reader.connect(new byte[] {'r'}, "", "", properties, /* cleanStart= */ false);
         assertThat(reader.reason()).isZero();
         return reader;

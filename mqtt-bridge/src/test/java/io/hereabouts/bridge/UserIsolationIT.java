@@ -28,18 +28,15 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a user can take from other users, learn about the world model, and keep after a revocation. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UserIsolationIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
@@ -58,17 +55,16 @@ class UserIsolationIT {
             """;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @AutoClose
     private SecuredStack secured;
+
     private String file;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
         secured = new SecuredStack(directory);
         file = "anonymous: {roles: [reader]}\n" + secured.text() + MORE_ROLES;
-    }
-
-    @BeforeEach
-    void restoreTheFile() {
         secured.apply(file);
     }
 
@@ -77,11 +73,6 @@ class UserIsolationIT {
         while (!opened.isEmpty()) {
             opened.remove(opened.size() - 1).close();
         }
-    }
-
-    @AfterAll
-    void stop() {
-        secured.close();
     }
 
     @Test

@@ -69,6 +69,7 @@ class EntitiesFeedIT {
 
     @AfterAll
     static void stopKafka() {
+        Awaitility.reset();
         broker.close();
     }
 

@@ -50,6 +50,7 @@ abstract class ResolverFixture {
 
     @AfterAll
     static void stopKafka() {
+        Awaitility.reset();
         broker.close();
     }
 

@@ -73,6 +73,7 @@ class ResolverKillIT {
 
     @AfterAll
     static void stopKafka() {
+        Awaitility.reset();
         broker.close();
     }
 

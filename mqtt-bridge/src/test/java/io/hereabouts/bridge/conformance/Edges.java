@@ -64,7 +64,7 @@ final class Edges implements AutoCloseable {
     }
 
     static Socket socket(Edge edge, MqttListener kind) throws IOException {
-        return RawMqtt.socket(Objects.requireNonNull(edge.ports().get(kind)), "127.0.0.1");
+        return RawMqtt.socket(Objects.requireNonNull(edge.ports().get(kind)));
     }
 
     /** Opens a TCP connection to the direct edge, and sends nothing. */

@@ -79,7 +79,7 @@ class FullHeapIT {
     private int leaveSessions(int first) throws IOException {
         List<RawMqtt> devices = new ArrayList<>();
         for (int i = first; i < first + AT_ONCE; i++) {
-            RawMqtt device = new RawMqtt(mqtt, "127.0.0.1");
+            RawMqtt device = new RawMqtt(mqtt);
             devices.add(device);
             device.send(("CONNECT { 'MQTT' 05 04 0000 { session-expiry 00000E10 } 'lamp-%d'"
                             + " { will-delay 00000E10 } 'gone' '' } SUBSCRIBE { 0001 {} 'cmd/%d' 01 }")

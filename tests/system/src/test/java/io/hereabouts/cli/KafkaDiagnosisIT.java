@@ -48,14 +48,14 @@ class KafkaDiagnosisIT {
 
     @BeforeAll
     static void startKafka() throws Exception {
-        key = EdgeKeystore.make(directory);
+        key = EdgeKeystore.make(directory, "dns:localhost");
         List.of("TLS", "MUTUAL", "SASL", "HIDDEN").forEach(listener -> PORTS.put(listener, Ports.free()));
         Map<String, String> settings = new HashMap<>();
         settings.put(
                 "listeners",
                 "EXTERNAL://localhost:0,CONTROLLER://localhost:0,"
                         + PORTS.keySet().stream()
-                                .map(listener -> listener + "://0.0.0.0:" + PORTS.get(listener))
+                                .map(listener -> listener + "://localhost:" + PORTS.get(listener))
                                 .collect(Collectors.joining(",")));
         settings.put(
                 "advertised.listeners",
@@ -148,8 +148,8 @@ class KafkaDiagnosisIT {
         assertThat(doctor(kafka.bootstrapServers(), trustingTls()))
                 .contains("does not use TLS", "security.protocol=PLAINTEXT");
         assertThat(doctor(at("TLS"), "security.protocol=SSL")).contains("certificate is not trusted");
-        assertThat(doctor("127.0.0.2:" + PORTS.get("TLS"), trustingTls()))
-                .contains("not valid for the host name 127.0.0.2");
+        assertThat(doctor("127.0.0.1:" + PORTS.get("TLS"), trustingTls()))
+                .contains("not valid for the host name 127.0.0.1");
         assertThat(doctor(at("MUTUAL"), trustingTls())).contains("requires a client certificate");
         assertThat(doctor(at("TLS"), "security.protocol=SSL", "ssl.truststore.location=missing.jks"))
                 .contains("a Kafka client setting is invalid", "missing.jks");

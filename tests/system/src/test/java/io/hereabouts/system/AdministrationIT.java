@@ -39,18 +39,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the console's operations API on two edges with a security file. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AdministrationIT {
 
     private static final String AREA = """
@@ -65,7 +59,7 @@ class AdministrationIT {
     private int console;
     private String topicPrefix;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
@@ -139,7 +133,7 @@ class AdministrationIT {
                                 + "'coordinates':[[[0,0],[0.01,0],[0.01,0.01],[0,0.01],[0,0]]]}}");
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         started.close();
     }
@@ -502,7 +496,6 @@ class AdministrationIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // the other tests log in from the same address
     void shouldServeWhoIsLoggedInWhileOthersAtTheAddressFailToLogIn() throws Exception {
         String cookie = as("root")
                 .send("POST", "session", "{'user':'root','password':'secret'}")

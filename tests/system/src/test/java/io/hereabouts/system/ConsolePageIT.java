@@ -39,25 +39,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /**
  * Tests the console's page in a browser. The world has a zone, a road through it, one sensor near the road and one far
- * from it. All tests share the stack, the browser and its login. The page's rules have unit tests in {@code
- * console/src/test/js}.
+ * from it. The page's rules have unit tests in {@code console/src/test/js}.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsolePageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
@@ -70,7 +63,9 @@ class ConsolePageIT {
     private static final String LIVE = "#0f766e";
     private static final String LOWEST = "#5b3fc4";
 
+    @AutoClose
     private final Started started = new Started();
+
     private Browser browser;
     private TileServer tiles;
     private TestKafka kafka;
@@ -80,7 +75,7 @@ class ConsolePageIT {
     private int port;
     private String loggedIn = "";
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
@@ -136,11 +131,6 @@ class ConsolePageIT {
     void checkBrowser() {
         assertThat(browser.errors()).isEmpty();
         assertThat(browser.requests()).allMatch(request -> request.startsWith(url.toString()));
-    }
-
-    @AfterAll
-    void stop() {
-        started.close();
     }
 
     @Test
@@ -351,7 +341,6 @@ class ConsolePageIT {
         openAs("admin", "Live");
         browser.type("#topic", "old/#", Keys.ENTER);
         browser.sees("#messages", "old/1", "retained", "May 2020");
-        mosquittoPub("-r", "-t", "old/1", "-n");
     }
 
     @Test
@@ -514,9 +503,7 @@ class ConsolePageIT {
         assertThat(browser.errors()).singleElement().asString().contains("api/live", "403");
     }
 
-    /** Runs last, because another test expects that no rules were ever stored. */
     @Test
-    @Order(Integer.MAX_VALUE)
     void shouldOfferToRecordAReplayedDayAndThenShowItsTrackAndVisits(@TempDir Path directory) throws Exception {
         new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
                 .expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
@@ -591,7 +578,7 @@ class ConsolePageIT {
         assertThat(exitCode).isZero();
     }
 
-    /** Loads the page afresh. It logs in only if the previous test had another user, because that loads it twice. */
+    /** Loads the page afresh. It logs in only if the user is not yet logged in. */
     private void openAs(String user, String view) {
         if (user.equals(loggedIn)) {
             browser.open(url);

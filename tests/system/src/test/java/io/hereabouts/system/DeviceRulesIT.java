@@ -34,17 +34,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the example rules for devices on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeviceRulesIT {
 
     private static final String SECURITY =
@@ -63,15 +60,15 @@ class DeviceRulesIT {
             "{\"_type\":\"location\",\"lon\":13.4,\"lat\":52.5,\"tst\":1700000000,\"acc\":12}";
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private final MeterRegistry metrics = new SimpleMeterRegistry();
     private final Started running = new Started();
-    private Started clients = new Started();
+    private final Started clients = new Started();
     private TokenIssuer issuer;
     private EmbeddedStack stack;
 
-    @BeforeAll
+    @BeforeEach
     void start() throws Exception {
         TestKafka kafka = running.add(TestKafka.shared());
         issuer = running.add(TokenIssuer.start());
@@ -99,13 +96,8 @@ class DeviceRulesIT {
     }
 
     @AfterEach
-    void disconnect() {
-        clients.close();
-        clients = new Started();
-    }
-
-    @AfterAll
     void stop() {
+        clients.close();
         running.close();
     }
 
@@ -277,7 +269,7 @@ class DeviceRulesIT {
         assertThat(values(client, "entity")).containsExactly("good");
     }
 
-    private static Path writeRules(String extra) throws IOException {
+    private Path writeRules(String extra) throws IOException {
         String rules = Files.readString(Path.of("../../docs/examples/devices.yaml"))
                 .replace(
                         "publish:\n",

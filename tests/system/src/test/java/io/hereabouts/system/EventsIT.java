@@ -35,12 +35,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,7 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests geofence events with real clients, ordinary edges and field edges. The geofence named {@code n} is a circle
  * around n° east on the equator.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EventsIT {
 
     private static final long HOUR = 3_600;
@@ -62,18 +59,13 @@ class EventsIT {
     private FieldStack stack;
     private Path directory;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         this.directory = directory;
         stack = new FieldStack(directory);
     }
 
     @AfterEach
-    void reset() {
-        stack.reset();
-    }
-
-    @AfterAll
     void stop() {
         stack.close();
     }

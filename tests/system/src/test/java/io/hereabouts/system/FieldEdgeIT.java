@@ -64,50 +64,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests field edges on the loopback address: alone, with an uplink, and in groups. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FieldEdgeIT {
     private static final String PARIS = "POINT (2.36 48.88)";
     private static final String IN_PARIS = "CIRCLE (2.36 48.88, 1000)";
     private static final long HOUR = 3_600;
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private FieldStack stack;
     private FaultProxy radio;
     private int west;
 
-    /** The field edge of the tests that need no special settings and no outage. Its uplink bypasses the radio. */
-    private FieldEdge ship;
-
     private long uploads;
 
-    @BeforeAll
+    @BeforeEach
     void startStack() throws Exception {
         stack = new FieldStack(directory);
         radio = stack.kafka.proxy;
         west = stack.kafka.west.port();
-        ship = stack.launchShared("ship", "field.uplink=mqtt://127.0.0.1:" + stack.kafka.east.port());
-        awaitUplink(ship, true);
     }
 
     @AfterEach
-    void stopEdges() {
-        stack.reset();
-    }
-
-    @AfterAll
     void stopStack() {
         stack.close();
     }
@@ -185,7 +172,8 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() {
+    void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
+        FieldEdge ship = launchShip();
         MqttTestClient depot = stack.client(west, "depot");
         numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
         retain(stack.client(ship.port(), "first"), "stop/next", "replaced");
@@ -280,7 +268,8 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() {
+    void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() throws Exception {
+        FieldEdge ship = launchShip();
         MqttTestClient bridge = stack.subscriber(ship.port(), "sea/#");
         MqttTestClient spy = stack.subscriber(west, "chart");
         MqttTestClient coastGuard = stack.client(west, "coast-guard");
@@ -308,7 +297,8 @@ class FieldEdgeIT {
     }
 
     @Test
-    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() {
+    void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() throws Exception {
+        FieldEdge ship = launchShip();
         MqttTestClient ashore = stack.subscriber(west, "ferry");
         MqttTestClient onBoard = stack.subscriber(ship.port(), "ferry");
         publish(onBoard, "ferry", List.of("mayday"));
@@ -478,7 +468,7 @@ class FieldEdgeIT {
         assertThat(Set.copyOf(publicationIds(office))).hasSize(20);
     }
 
-    private static void flipBitInWriteAheadLog(String edge, String payload) throws IOException {
+    private void flipBitInWriteAheadLog(String edge, String payload) throws IOException {
         try (var logs = Files.newDirectoryStream(directory.resolve(edge).resolve("field/journal"), "*.log")) {
             Path log = logs.iterator().next();
             byte[] bytes = Files.readAllBytes(log);
@@ -621,7 +611,7 @@ class FieldEdgeIT {
     }
 
     /** Returns a data directory with the journal that a kill of the edge would leave behind now. */
-    private static Path copyOfRunningJournal(String edge) throws IOException {
+    private Path copyOfRunningJournal(String edge) throws IOException {
         Path data = directory.resolve(edge + "-crashed");
         Path copy = Files.createDirectories(data.resolve("field/journal"));
         try (Stream<Path> files = Files.list(directory.resolve(edge).resolve("field/journal"))) {
@@ -903,5 +893,11 @@ class FieldEdgeIT {
                 .singleElement()
                 .asString()
                 .contains("0x87", "secret/up");
+    }
+
+    private FieldEdge launchShip() throws Exception {
+        FieldEdge ship = stack.launch("ship", stack.uplink());
+        awaitUplink(ship, true);
+        return ship;
     }
 }

@@ -77,19 +77,10 @@ final class FieldStack implements AutoCloseable {
     }
 
     FieldEdge launch(Clock clock, String id, String... more) throws Exception {
-        return add(start(clock, id, more));
-    }
-
-    /** Starts a field edge that outlasts {@link #reset}, so that several tests can share it. */
-    FieldEdge launchShared(String id, String... more) throws Exception {
-        return kafka.add(start(Clock.systemUTC(), id, more));
-    }
-
-    private FieldEdge start(Clock clock, String id, String... more) throws Exception {
-        return FieldEdge.launch(
+        return add(FieldEdge.launch(
                 FieldConfig.of(Settings.load(Optional.empty(), settings(id, more), Map.of())),
                 new SimpleMeterRegistry(),
-                clock);
+                clock));
     }
 
     /** Registers a resource to be closed by {@link #reset}, and returns it. */

@@ -46,13 +46,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -61,7 +58,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests locations, geofences and content filters, with the publisher on edge west and the subscribers on edge east. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GeofenceIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
@@ -72,38 +68,29 @@ class GeofenceIT {
     private static final String END = "end";
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private TwoEdges stack;
-    private Started clients = new Started();
+    private final Started clients = new Started();
     private MqttTestClient publisher;
-    private int tests;
-    private String topic = "";
 
-    @BeforeAll
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
-    }
-
-    @AfterAll
-    void stopStack() {
-        stack.close();
-    }
+    private final String topic = "test/1";
 
     @BeforeEach
-    void connectPublisher() {
-        clients = new Started();
-        topic = "test/" + ++tests;
-        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher-" + tests));
+    void startStack() throws Exception {
+        stack = new TwoEdges(directory);
+
+        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
     }
 
     @AfterEach
-    void disconnectAll() {
+    void stopStack() {
         clients.close();
+        stack.close();
     }
 
     private MqttTestClient client(Edge edge, String id) {
-        return clients.add(MqttTestClient.connected(edge.port(), id + tests));
+        return clients.add(MqttTestClient.connected(edge.port(), id));
     }
 
     private MqttTestClient subscriber(String id, String... properties) {
@@ -392,8 +379,8 @@ class GeofenceIT {
                         .retain(true)
                         .build())
                 .join();
-        MqttTestClient roamer = clients.add(
-                MqttTestClient.create(stack.east.port(), "tram" + tests).startSession(60));
+        MqttTestClient roamer =
+                clients.add(MqttTestClient.create(stack.east.port(), "tram").startSession(60));
         roamer.subscribe(topic, QOS_1, "neighborhood", descriptor);
         assertThat(next(roamer)).isEqualTo("retained");
         MqttTestClient member = client(stack.east, "member");
@@ -419,12 +406,10 @@ class GeofenceIT {
         roamer.disconnect();
         publish("outside", "location", PARIS);
         publish("waited", "location", "POINT (2.36 48.89)");
-        MqttTestClient after = clients.add(MqttTestClient.create(stack.west.port(), "tram" + tests));
+        MqttTestClient after = clients.add(MqttTestClient.create(stack.west.port(), "tram"));
         assertThat(after.resumeSession(60)).isTrue();
         await().until(() -> after.payloads().contains("waited"));
         assertThat(after.payloads()).doesNotContain("outside");
-        after.endSession();
-        retain(publisher, "", "entity", "e");
     }
 
     @ParameterizedTest
@@ -439,8 +424,7 @@ class GeofenceIT {
                             Framing.encode(EntityRecords.toRecord(carPark, 1))))
                     .get();
         }
-        Edge edge = clients.add(
-                stack.startEdge("locating" + tests, config -> config.set("edge.locate-entities", categories)));
+        Edge edge = clients.add(stack.startEdge("locating", config -> config.set("edge.locate-entities", categories)));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
         publisher = client(edge, "gateway");
         move(publisher, FRANKFURT);
@@ -662,7 +646,7 @@ class GeofenceIT {
         await().until(() -> other.payloads().contains("served"));
     }
 
-    Stream<Arguments> refusedSubscriptions() {
+    static Stream<Arguments> refusedSubscriptions() {
         String large = "POLYGON ((0 0, " + "1 0, ".repeat(7_000) + "1 1, 0 0))";
         return Stream.of(
                 Arguments.of("t", List.of("geofence", "CIRCLE (1 2)"), "geofence: expected CIRCLE (lon lat, meters)"),

@@ -39,8 +39,8 @@ import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,18 +57,17 @@ class HttpApiIT {
             "{'type':'Feature','categories':['gate'],'geometry':{'type':'Point','coordinates':[90,66.51326]}}";
 
     @TempDir
-    static Path directory;
+    Path directory;
 
-    private static SimpleMeterRegistry metrics;
-    private static TestKafka kafka;
-    private static EmbeddedStack stack;
-    private static URI console;
-    private static ApiClient reader;
-    private static ApiClient writer;
+    private TestKafka kafka;
+    private EmbeddedStack stack;
+    private URI console;
+    private ApiClient reader;
+    private ApiClient writer;
 
-    @BeforeAll
-    static void start() throws Exception {
-        metrics = new SimpleMeterRegistry();
+    @BeforeEach
+    void start() throws Exception {
+        var metrics = new SimpleMeterRegistry();
         kafka = TestKafka.shared();
         stack = EmbeddedStack.launch(
                 Settings.load(
@@ -100,8 +99,8 @@ class HttpApiIT {
         writer.expect(200, "PUT", "entities/gate%2F1", POINT);
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         stack.close();
         kafka.close();
     }
@@ -537,8 +536,7 @@ class HttpApiIT {
 
     @Test
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
-        // The closed streams of other tests would reduce the share, until the console notices that they are closed.
-        await().until(() -> metrics.get("hereabouts.console.clients").gauge().value() == 0);
+
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";
         try (Started streams = new Started()) {
@@ -593,7 +591,7 @@ class HttpApiIT {
         assertThatOthersSubscribeAndReceive();
     }
 
-    private static void assertThatOthersSubscribeAndReceive() throws Exception {
+    private void assertThatOthersSubscribeAndReceive() throws Exception {
         try (var stream = reader.live("{'topicFilter':'open/d'}")) {
             writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
             reader.line(stream, "served");
@@ -603,7 +601,7 @@ class HttpApiIT {
     /** An operation of the OpenAPI document. Its URL is relative to {@code /api/}, and has 0 for each placeholder. */
     private record Operation(String method, String url, JsonNode definition) {}
 
-    private static List<Operation> operations() throws Exception {
+    private List<Operation> operations() throws Exception {
         JsonNode document = new ObjectMapper()
                 .readTree(reader.send("GET", "openapi.json", "").body());
         List<Operation> operations = new ArrayList<>();
@@ -624,11 +622,11 @@ class HttpApiIT {
     }
 
     /** Uploads a file in two parts, and returns the path of the upload. */
-    private static String upload(String name, byte[] content) throws Exception {
+    private String upload(String name, byte[] content) throws Exception {
         return upload(writer, name, content);
     }
 
-    private static String upload(ApiClient writer, String name, byte[] content) throws Exception {
+    private String upload(ApiClient writer, String name, byte[] content) throws Exception {
         String announcement = "{'name':'%s','size':%d}".formatted(name, content.length);
         String path = "uploads/"
                 + writer.expect(200, "POST", "uploads", announcement).path("id").asText();
@@ -658,7 +656,7 @@ class HttpApiIT {
         return answer.path("error").asText();
     }
 
-    private static Collection<Geometry> tile(String path) throws Exception {
+    private Collection<Geometry> tile(String path) throws Exception {
         return Objects.requireNonNull(MvtReader.loadMvt(
                                 reader.send("GET", "tiles/" + path, "").body(),
                                 new GeometryFactory(),
@@ -667,18 +665,18 @@ class HttpApiIT {
                 .getGeometries();
     }
 
-    private static String raw(String headers) throws IOException {
+    private String raw(String headers) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), console.getPort())) {
             socket.getOutputStream().write(("GET /api/session HTTP/1.0\r\n" + headers + "\r\n\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 
-    private static ApiClient as(String user) throws IOException {
+    private ApiClient as(String user) throws IOException {
         return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
     }
 
-    private static Path securityFile(String user) throws IOException {
+    private Path securityFile(String user) throws IOException {
         return Files.move(
                 Files.writeString(
                         directory.resolve("next"),

@@ -32,19 +32,16 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the models of the papers spaPS and GeoBroker from MQTT client to MQTT client, across two edges. Each client must
  * receive exactly the messages that the {@link Oracle} computes for it by brute force.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("core")
 class MatchingIT {
 
@@ -55,20 +52,15 @@ class MatchingIT {
 
     private TwoEdges edges;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         edges = new TwoEdges(directory);
     }
 
     @AfterEach
-    void disconnect() {
-        clients.values().forEach(MqttTestClient::close);
-        clients.clear();
-        subscriptions.clear();
-    }
-
-    @AfterAll
     void stop() {
+        clients.values().forEach(MqttTestClient::close);
+
         edges.close();
     }
 

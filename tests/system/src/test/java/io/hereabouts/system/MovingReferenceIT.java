@@ -41,11 +41,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -53,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code state} itself, in place of a tracker. Each test has its own entities and its own degree of longitude.
  */
 @SuppressWarnings("NullAway.Init")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovingReferenceIT {
 
     private static final String HASH = Passwords.cheapHash("secret");
@@ -72,7 +70,7 @@ class MovingReferenceIT {
     private int clients;
     private int markers;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         TestKafka kafka = started.add(TestKafka.shared());
@@ -111,7 +109,7 @@ class MovingReferenceIT {
                 .containsExactly("ready"));
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         started.close();
     }

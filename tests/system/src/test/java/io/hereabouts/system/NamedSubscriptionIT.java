@@ -4,7 +4,6 @@ import static io.hereabouts.system.FieldStack.QOS_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
@@ -42,12 +41,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,7 +53,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests named subscriptions, whose topic filters begin with {@code hereabouts/in/}. The publisher is on another edge.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NamedSubscriptionIT {
 
     private static final String IN = "hereabouts/in/";
@@ -68,7 +64,7 @@ class NamedSubscriptionIT {
     private static final String IN_ZONES = "{neighborhood: " + TwoEdges.neighborhood() + "}";
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private final Map<String, String> names = new HashMap<>(Map.of(
             "paris",
@@ -92,7 +88,7 @@ class NamedSubscriptionIT {
     private Edge secured;
     private MqttTestClient publisher;
 
-    @BeforeAll
+    @BeforeEach
     void start() throws Exception {
         stack = new FieldStack(directory);
         store = stack.kafka.add(new RulesStore(stack.kafka.kafka, stack.kafka.topics));
@@ -105,11 +101,6 @@ class NamedSubscriptionIT {
     }
 
     @AfterEach
-    void disconnect() {
-        stack.reset();
-    }
-
-    @AfterAll
     void stop() {
         stack.close();
     }
@@ -162,14 +153,7 @@ class NamedSubscriptionIT {
                 stack.subscriber(field.port(), "$hereabouts/#"));
         await().atMost(FieldStack.TIMEOUT)
                 .until(() -> !stack.kafka.east.subscriptions("$field/events").isEmpty());
-        MqttTestClient everythingElse = stack.client(port, "everything-else");
-        // Other tests leave retained messages.
-        everythingElse
-                .blocking()
-                .subscribeWith()
-                .topicFilter("#")
-                .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
-                .send();
+        MqttTestClient everythingElse = stack.subscriber(port, "#");
         var named = mosquitto("named", IN + "paris/" + all, 1);
         String topic = TrackerTopics.EVENTS + "open/enter/site/12";
         String payload = "{\"event\":\"enter\"}";
@@ -497,7 +481,7 @@ class NamedSubscriptionIT {
                 new SimpleMeterRegistry()));
     }
 
-    private static Path writeSecurityFile(String permission) throws IOException {
+    private Path writeSecurityFile(String permission) throws IOException {
         String yaml =
                 """
                 anonymous: {roles: [reader]}
@@ -511,7 +495,7 @@ class NamedSubscriptionIT {
         return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static Path file() {
+    private Path file() {
         return directory.resolve("rules.yaml");
     }
 

@@ -34,26 +34,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that two edges with default settings behave like one ordinary MQTT broker. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OneBrokerIT {
 
     private TwoEdges edges;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         edges = new TwoEdges(directory);
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         edges.close();
     }

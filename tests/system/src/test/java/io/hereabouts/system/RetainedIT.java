@@ -22,18 +22,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that an entity's retained messages are sent to each new subscription whose neighborhood contains the entity,
  * and to each subscription whose neighborhood the entity enters. There are two edges.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RetainedIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -50,12 +48,12 @@ class RetainedIT {
 
     private ZoneEdges edges;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         edges = new ZoneEdges(directory);
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         edges.close();
     }

@@ -54,19 +54,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests the stored rules through the command and the HTTP API, with two consoles and a security file. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init")
 class RulesIT {
 
@@ -100,7 +94,7 @@ class RulesIT {
     private ApiClient ann;
     private ApiClient bob;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         cluster = new Cluster(directory, 1);
@@ -115,13 +109,12 @@ class RulesIT {
         bob = client(startConsole(), "bob");
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         cluster.close();
     }
 
     @Test
-    @Order(1)
     void shouldRefuseTheSecondOfTwoEditedCopiesAndUndoAMistake() throws Exception {
         String empty = rules("ann", "get").text();
         Path ofAnn = Files.writeString(directory.resolve("ann.yaml"), empty + RULES);
@@ -259,7 +252,6 @@ class RulesIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 1)
     void shouldStartWithInvalidAndSlowRulesAndLoseNoEvent() throws Exception {
         long valid = store.set(RULES, "").number();
         store.set("[".repeat(100_000), "");
@@ -298,7 +290,6 @@ class RulesIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 2)
     void shouldNameAnEdgeThatDoesNotUseTheNewRules() throws Exception {
         cluster.startStack(List.of(), "edge.id=narrow", "neighborhood.max-stages=1");
         Path file = Files.writeString(

@@ -30,18 +30,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedSubscriptionIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -49,33 +45,23 @@ class SharedSubscriptionIT {
     private static final List<String> ENTITIES = GroupMember.entities();
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private TwoEdges stack;
-    private Started clients = new Started();
+    private final Started clients = new Started();
     private MqttTestClient publisher;
     private int sent;
 
-    @BeforeAll
+    @BeforeEach
     void startStack() throws Exception {
         stack = new TwoEdges(directory);
-    }
-
-    @AfterAll
-    void stopStack() {
-        stack.close();
-    }
-
-    @BeforeEach
-    void connectPublisher() {
-        clients = new Started();
         publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
-        sent = 0;
     }
 
     @AfterEach
-    void disconnectAll() {
+    void stopStack() {
         clients.close();
+        stack.close();
     }
 
     private GroupMember member(Edge edge, String id, long sessionSeconds) {

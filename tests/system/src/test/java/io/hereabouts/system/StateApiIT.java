@@ -63,8 +63,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -77,24 +77,24 @@ import picocli.CommandLine;
 class StateApiIT {
 
     private static final long TIME = Instant.parse("2026-05-04T10:15:00Z").toEpochMilli();
-    private static final Started STARTED = new Started();
-    private static final MeterRegistry METRICS = new SimpleMeterRegistry();
+    private final Started started = new Started();
+    private final MeterRegistry metrics = new SimpleMeterRegistry();
 
     @TempDir
-    static Path directory;
+    Path directory;
 
-    private static KafkaConnection kafka;
-    private static TopicCatalogue topics;
-    private static KafkaProducer<byte[], byte[]> tracker;
-    private static InMemoryWorld world;
-    private static TokenIssuer issuer;
-    private static URI console;
-    private static ApiClient admin;
+    private KafkaConnection kafka;
+    private TopicCatalogue topics;
+    private KafkaProducer<byte[], byte[]> tracker;
+    private InMemoryWorld world;
+    private TokenIssuer issuer;
+    private URI console;
+    private ApiClient admin;
 
-    @BeforeAll
-    static void start() throws Exception {
-        TestKafka shared = STARTED.add(TestKafka.shared());
-        issuer = STARTED.add(TokenIssuer.start());
+    @BeforeEach
+    void start() throws Exception {
+        TestKafka shared = started.add(TestKafka.shared());
+        issuer = started.add(TokenIssuer.start());
         Path security = Files.writeString(
                 directory.resolve("security.yaml"),
                 """
@@ -129,7 +129,7 @@ class StateApiIT {
         }
         Map<String, Object> producer = kafka.producer("tracker");
         producer.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, shared.prefix() + "tracker");
-        tracker = STARTED.add(new KafkaProducer<>(producer));
+        tracker = started.add(new KafkaProducer<>(producer));
         tracker.initTransactions();
         write("van/1 +%", van(13.4));
         write("van/2", van(13.5));
@@ -148,23 +148,23 @@ class StateApiIT {
         // waits for the previous commit.
         write("unknown", null);
 
-        world = STARTED.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
         world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
                 EntityId.of("depot/1"),
                 GeometryCodec.readWkt("POLYGON ((13.3 52.4, 13.45 52.4, 13.45 52.6, 13.3 52.6, 13.3 52.4))"),
                 new TreeSet<>(List.of(Category.of("depot")))))));
         world.apply(ChangeSet.upsert(
                 IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
-        HistoryQueries history = new HistoryQueries(STARTED.add(HistoryDatabase.embedded(directory)));
-        console = STARTED.add(Console.launch(
-                        ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, history, METRICS))
+        HistoryQueries history = new HistoryQueries(started.add(HistoryDatabase.embedded(directory)));
+        console = started.add(Console.launch(
+                        ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, history, metrics))
                 .url();
         admin = as("admin");
     }
 
-    @AfterAll
-    static void stop() {
-        STARTED.close();
+    @AfterEach
+    void stop() {
+        started.close();
     }
 
     @Test
@@ -186,7 +186,7 @@ class StateApiIT {
         assertThat(nearest.at("/features/0/properties/distance").asInt()).isEqualTo(679);
         assertThat(second.findValuesAsText("id")).containsExactly("van/1 +%");
         assertThat(inDepot.findValuesAsText("id")).containsExactly("van/1 +%");
-        assertThat(METRICS.counter("hereabouts.console.state.bad.records").count())
+        assertThat(metrics.counter("hereabouts.console.state.bad.records").count())
                 .isOne();
     }
 
@@ -442,14 +442,14 @@ class StateApiIT {
         assertThat(refusal(400, "state/%ff")).contains("UTF-8");
     }
 
-    private static String refusal(int status, String path) throws Exception {
+    private String refusal(int status, String path) throws Exception {
         var response = admin.send("GET", path, "");
         assertThat(response.statusCode()).as(path).isEqualTo(status);
         assertThat(response.headers().firstValue("Content-Type")).hasValue("application/json");
         return new ObjectMapper().readTree(response.body()).required("error").asText();
     }
 
-    private static String ogc() {
+    private String ogc() {
         return "OAPIF:" + console.resolve("/ogc");
     }
 
@@ -489,7 +489,7 @@ class StateApiIT {
                 List.of(new StateAlarm("speeding", "depot/1", TIME))));
     }
 
-    private static void write(String entity, byte @Nullable [] value) throws Exception {
+    private void write(String entity, byte @Nullable [] value) throws Exception {
         tracker.beginTransaction();
         tracker.send(new ProducerRecord<>(topics.state(), 0, entity.getBytes(UTF_8), value))
                 .get();
@@ -497,7 +497,7 @@ class StateApiIT {
     }
 
     /** Runs {@code hereabouts state}, and returns its standard output. */
-    private static String command(String... arguments) throws Exception {
+    private String command(String... arguments) throws Exception {
         StateCommand command = new StateCommand();
         StringWriter out = new StringWriter();
         new CommandLine(command)
@@ -510,7 +510,7 @@ class StateApiIT {
         return out.toString();
     }
 
-    private static ApiClient as(String user) throws IOException {
+    private ApiClient as(String user) throws IOException {
         return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
     }
 }

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -238,7 +239,8 @@ class TrackerIT {
             lon += stride * random.nextGaussian() + (13.405 - lon) / 8;
             lat += stride * random.nextGaussian() + (52.505 - lat) / 8;
             time += 30_000L * (random.nextInt(10) == 0 ? 14 : 1 + random.nextInt(3));
-            String location = "geo:%.7f,%.7f;u=%d".formatted(lat, lon, random.nextInt(8) == 0 ? 200 : 5);
+            String location =
+                    String.format(Locale.ROOT, "geo:%.7f,%.7f;u=%d", lat, lon, random.nextInt(8) == 0 ? 200 : 5);
             String dated = Timestamps.format(random.nextInt(12) == 0 ? time - 210_000 : time);
             acks.add(gateway.publishAsync(MqttPackets.message(
                     "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", location, "event-time", dated)));

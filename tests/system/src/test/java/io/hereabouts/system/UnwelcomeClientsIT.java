@@ -99,7 +99,7 @@ class UnwelcomeClientsIT {
         try (Started open = new Started()) {
             String answer = "CONNACK 00";
             for (int i = 0; i < FILE_DESCRIPTORS / 2 && answer.equals("CONNACK 00"); i++) {
-                RawMqtt client = open.add(new RawMqtt(mqtt, "127.0.0.1"));
+                RawMqtt client = open.add(new RawMqtt(mqtt));
                 client.send("CONNECT { 'MQTT' 05 02 0000 {} 'many-%d' }".formatted(i));
                 answer = client.answer();
             }
@@ -121,13 +121,13 @@ class UnwelcomeClientsIT {
                 .out();
 
         await().untilAsserted(() -> assertThat(List.of(up.output(), findings)).allSatisfy(text -> assertThat(text)
-                .containsPattern("\"lamp\".*127.0.0.2.*dev/Lamp #2")
-                .containsPattern("\"meter\\\\u000d\\\\u000a\".*127.0.0.2.*client id has a control character")
-                .containsPattern("127.0.0.2.*does not use TLS")));
+                .containsPattern("\"lamp\".*127.0.0.1.*dev/Lamp #2")
+                .containsPattern("\"meter\\\\u000d\\\\u000a\".*127.0.0.1.*client id has a control character")
+                .containsPattern("127.0.0.1.*does not use TLS")));
     }
 
     private static void sendUntilClosed(int port, String packets) throws IOException {
-        try (var socket = RawMqtt.socket(port, "127.0.0.2")) {
+        try (var socket = RawMqtt.socket(port)) {
             new RawMqtt(socket).send(packets);
             socket.getInputStream().readAllBytes();
         }

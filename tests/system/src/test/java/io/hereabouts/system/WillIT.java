@@ -30,48 +30,32 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests wills about entities, from clients of one edge to subscribers of another. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WillIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final long FOREVER = 0xFFFF_FFFFL;
 
     @TempDir
-    static Path directory;
+    Path directory;
 
     private final Started ofTest = new Started();
     private TwoEdges stack;
-    private String topic = "";
-    private List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
-
-    @BeforeAll
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
-    }
-
-    @AfterAll
-    void stopStack() {
-        stack.close();
-    }
+    private final String topic = "wills/device";
+    private final List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
 
     /** Subscribes a listener on edge west to a neighborhood that contains the wills' entity. */
     @BeforeEach
-    void listen(TestInfo test) {
-        stack.proxy.restore();
-        topic = "wills/" + test.getDisplayName().replaceAll("[^A-Za-z]", "");
-        received = new CopyOnWriteArrayList<>();
+    void startStack() throws Exception {
+        stack = new TwoEdges(directory);
+
         MqttTestClient listener = ofTest.add(MqttTestClient.connected(stack.west.port(), "listener", received::add));
         assertThat(listener.subscribeAsync(topic, 2, TwoEdges.neighborhood(), "here")
                         .join())
@@ -79,8 +63,9 @@ class WillIT {
     }
 
     @AfterEach
-    void leave() {
+    void stopStack() {
         ofTest.close();
+        stack.close();
     }
 
     private List<String> received() {

@@ -13,6 +13,7 @@ import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.testkit.process.WebhookReceiver.Post;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -259,7 +260,7 @@ class RequestsTest {
                 .matches("the connection has ended without a valid HTTP answer \\(\\w+\\)");
         assertThat(postTo("http://127.0.0.1:" + Ports.free() + "/SECRET"))
                 .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
-        try (ServerSocket silent = new ServerSocket(0);
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Requests impatient = new Requests(new Secrets(Optional.empty()), threads, Duration.ofMillis(50))) {
             assertThat(postTo(impatient, "http://127.0.0.1:" + silent.getLocalPort() + "/SECRET")
                             .detail())
@@ -269,13 +270,13 @@ class RequestsTest {
 
     @Test
     void shouldDeliverOverTlsOnlyToATrustedCertificateOfTheHost(@TempDir Path keys) throws Exception {
-        EdgeKeystore files = EdgeKeystore.make(keys);
+        EdgeKeystore files = EdgeKeystore.make(keys, "dns:localhost");
         char[] password = Files.readString(files.passwordFile()).toCharArray();
         KeyManagerFactory key = KeyManagerFactory.getInstance("PKIX");
         key.init(KeyStore.getInstance(files.keystore().toFile(), password), password);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(key.getKeyManagers(), null, null);
-        HttpsServer server = HttpsServer.create(new InetSocketAddress(0), 0);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("localhost", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.createContext("/", exchange -> {
             try (exchange) {
@@ -284,12 +285,12 @@ class RequestsTest {
             }
         });
         server.start();
-        String url = "https://127.0.0.1:" + server.getAddress().getPort() + "/";
+        String url = "https://localhost:" + server.getAddress().getPort() + "/";
         try (Requests trusting = trusting(files)) {
             assertThat(postTo(url).detail()).startsWith("TLS has failed: unable to find valid certification path");
             assertThat(postTo(trusting, url).kind()).isEqualTo(Outcome.Kind.DELIVERED);
             // The certificate does not name this address of the same server.
-            assertThat(postTo(trusting, url.replace("127.0.0.1", "127.0.0.2")).detail())
+            assertThat(postTo(trusting, url.replace("localhost", "127.0.0.1")).detail())
                     .startsWith("TLS has failed: No subject alternative");
         } finally {
             server.stop(0);

@@ -37,13 +37,9 @@ public final class RawMqtt implements Closeable {
     private final InputStream in;
     private final OutputStream out;
 
-    /**
-     * Opens a TCP connection to a port on localhost, without sending a CONNECT.
-     *
-     * @param from the source address of the connection; any address in 127.0.0.0/8
-     */
-    public RawMqtt(int port, String from) throws IOException {
-        this(socket(port, from));
+    /** Opens a TCP connection to a port on localhost, without sending a CONNECT. */
+    public RawMqtt(int port) throws IOException {
+        this(socket(port));
     }
 
     /** Speaks MQTT on a connected socket, for example one with TLS. */
@@ -58,8 +54,8 @@ public final class RawMqtt implements Closeable {
     }
 
     /** Opens a TCP connection to a port on localhost that sends each write at once. A read times out after 20 s. */
-    public static Socket socket(int port, String from) throws IOException {
-        Socket socket = new Socket(InetAddress.getByName("localhost"), port, InetAddress.getByName(from), 0);
+    public static Socket socket(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getByName("localhost"), port);
         socket.setSoTimeout(20_000);
         socket.setTcpNoDelay(true);
         return socket;
@@ -188,7 +184,7 @@ public final class RawMqtt implements Closeable {
 
     /** Connects without Clean Start and with a Session Expiry Interval of an hour, and waits for the CONNACK. */
     public static RawMqtt withSession(int port, String clientId) throws IOException {
-        RawMqtt client = new RawMqtt(port, "127.0.0.1");
+        RawMqtt client = new RawMqtt(port);
         byte[] sessionExpiry = {0x11, 0, 0, 0x0E, 0x10};
         client.connect(clientId.getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, false);
         int reason = client.reason();
@@ -205,7 +201,7 @@ public final class RawMqtt implements Closeable {
      */
     public static int inSession(int port, boolean cleanStart, String topic, String entity, String payload)
             throws IOException {
-        try (RawMqtt client = new RawMqtt(port, "127.0.0.1")) {
+        try (RawMqtt client = new RawMqtt(port)) {
             byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
             client.connect("in session".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry, cleanStart);
             if (client.reason() != 0) {

@@ -224,7 +224,8 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     private void signal(String name) {
-        Command.run(List.of("kill", "-" + name, String.valueOf(process.pid()))).requireSuccess();
+        // Every shell has kill built in, whereas a minimal Linux has no program of that name.
+        Command.run(List.of("sh", "-c", "kill -" + name + " " + process.pid())).requireSuccess();
     }
 
     private void startThread(String stream, Runnable reader) {

@@ -23,6 +23,11 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
 
     /** Generates a new key and certificate, and writes their files into a directory. */
     public static EdgeKeystore make(Path directory) throws IOException, GeneralSecurityException {
+        return make(directory, "dns:localhost,ip:127.0.0.1");
+    }
+
+    /** Generates a certificate that is valid only for these hosts, in keytool's syntax: {@code dns:localhost}. */
+    public static EdgeKeystore make(Path directory, String hosts) throws IOException, GeneralSecurityException {
         EdgeKeystore key = new EdgeKeystore(
                 directory.resolve("edge.p12"),
                 Files.writeString(directory.resolve("password"), PASSWORD),
@@ -42,7 +47,7 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
                         "-dname",
                         "CN=localhost",
                         "-ext",
-                        "san=dns:localhost,ip:127.0.0.1",
+                        "san=" + hosts,
                         "-storetype",
                         "PKCS12",
                         "-alias",

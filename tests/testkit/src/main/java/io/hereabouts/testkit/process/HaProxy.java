@@ -30,6 +30,7 @@ public final class HaProxy implements AutoCloseable {
                 timeout server 1h
             listen backends
                 bind 127.0.0.1:%d
+                tcp-request connection set-src ipv4(%s)
                 balance roundrobin
                 retries 3
                 option redispatch 1
@@ -90,6 +91,12 @@ public final class HaProxy implements AutoCloseable {
      * @throws UncheckedIOException if HAProxy is not installed
      */
     public static HaProxy start(Header header, List<Backend> backends) throws InterruptedException {
+        return start(header, "127.0.0.1", backends);
+    }
+
+    /** Starts an HAProxy whose PROXY headers say that all clients have the given IPv4 address. */
+    public static HaProxy start(Header header, String clientAddress, List<Backend> backends)
+            throws InterruptedException {
         int port = Ports.free();
         int statusPort = Ports.free();
         StringBuilder servers = new StringBuilder();
@@ -101,7 +108,7 @@ public final class HaProxy implements AutoCloseable {
         try {
             Path config = Files.createTempFile("hereabouts-haproxy", ".cfg");
             try {
-                Files.writeString(config, CONFIG.formatted(port, header.option, servers, statusPort));
+                Files.writeString(config, CONFIG.formatted(port, clientAddress, header.option, servers, statusPort));
                 Process process = new ProcessBuilder(program(), "-db", "-f", config.toString())
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
