@@ -11,7 +11,6 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.publish.Backpressure;
-import io.hereabouts.bridge.publish.BusyBatching;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
@@ -104,8 +103,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 metrics,
                 producers.publications().bufferBytes(),
                 producers.kafkaDown());
-        var batching = BusyBatching.start(lifecycle, config.clientId("batching"));
-        var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure, batching);
+        var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
         var store = new InterestStore(lifecycle, config, loop, metrics, interestWriter, initial);
         var interests = store.interests();
         var generations = member.followGenerations(initial, writer, interests);

@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.truncation.LossReporter;
 import java.time.Duration;
 import java.util.Collection;
@@ -77,9 +78,18 @@ final class PausingClientSupplier implements KafkaClientSupplier {
         return Admin.create(config);
     }
 
+    /**
+     * Creates the producer of a stream thread. A failed write ends that thread, because the edges' watermarks allow no
+     * gap. A new thread then repeats all partitions from their committed offsets.
+     */
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
-        return FlushWhenIdle.newProducer(config);
+        return new OrderedProducer(config) {
+            @Override
+            protected boolean maySkip(Exception failure) {
+                return OversizedRecordHandler.drops(failure);
+            }
+        };
     }
 
     private static Consumer<byte[], byte[]> consumer(Map<String, Object> config) {
@@ -99,11 +109,6 @@ final class PausingClientSupplier implements KafkaClientSupplier {
         @Override
         public void subscribe(Collection<String> topics, ConsumerRebalanceListener streams) {
             super.subscribe(topics, new ReadAhead(topic, loads, streams));
-        }
-
-        @Override
-        public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            return FlushWhenIdle.poll(super::poll, timeout);
         }
     }
 

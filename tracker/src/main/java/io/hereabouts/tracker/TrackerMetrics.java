@@ -50,11 +50,7 @@ final class TrackerMetrics {
     }
 
     void publication(Outcome outcome) {
-        publications(outcome, 1);
-    }
-
-    void publications(Outcome outcome, int count) {
-        Objects.requireNonNull(publications.get(outcome)).increment(count);
+        Objects.requireNonNull(publications.get(outcome)).increment();
     }
 
     void event(TrackerEvent event) {

@@ -59,7 +59,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
                             topics,
                             () -> new TrackProcessor(
                                     config, topics.partitions(), rules, clock, quota, metrics, commits)),
-                    TrackerTopology.settings(config, topics, metrics));
+                    TrackerTopology.settings(config, topics));
             // Kafka Streams has just made its directory readable by the group.
             PrivateFiles.restrict(config.stateDirectory());
         } catch (RuntimeException e) {

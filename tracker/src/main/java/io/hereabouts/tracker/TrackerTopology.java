@@ -70,7 +70,7 @@ final class TrackerTopology {
      *
      * @param topics the Kafka topics of the generation to process
      */
-    static Properties settings(TrackerConfig config, TopicCatalogue topics, TrackerMetrics metrics) {
+    static Properties settings(TrackerConfig config, TopicCatalogue topics) {
         Properties s = new Properties();
         s.putAll(config.kafka().common());
         s.put(StreamsConfig.APPLICATION_ID_CONFIG, topics.trackerGroup());
@@ -101,7 +101,6 @@ final class TrackerTopology {
         // A fetch costs as much as hundreds of records, so Kafka collects records before it answers.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MIN_BYTES_CONFIG), 128 << 10);
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 50);
-        NoEntityFilter.addTo(s, metrics);
 
         // Nobody can read a record before its commit, and the commit sends all records that are still waiting.
         s.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), Commits.REGULAR_INTERVAL.toMillis());

@@ -35,7 +35,6 @@ public final class PublicationWriter implements Publishing.Sink {
     private final EdgeProducer producer;
     private final EdgeProducer qos2Producer;
     private final Backpressure backpressure;
-    private final BusyBatching batching;
 
     private volatile Target target;
 
@@ -62,13 +61,11 @@ public final class PublicationWriter implements Publishing.Sink {
     /**
      * @param topics the Kafka topics of the generation to write to until {@link #switchTo} is called
      */
-    public PublicationWriter(
-            EdgeProducers producers, TopicCatalogue topics, Backpressure backpressure, BusyBatching batching) {
+    public PublicationWriter(EdgeProducers producers, TopicCatalogue topics, Backpressure backpressure) {
         this.producer = producers.publications();
         this.qos2Producer = producers.qos2();
         this.target = new Target(topics);
         this.backpressure = backpressure;
-        this.batching = batching;
     }
 
     /** Returns the producer that writes publications of QoS 0 and 1. */
@@ -186,7 +183,7 @@ public final class PublicationWriter implements Publishing.Sink {
                 done.completeExceptionally(failure);
             }
         };
-        batching.submit(qos, () -> sender.send(record, acknowledged));
+        sender.send(record, acknowledged);
         return done;
     }
 }
