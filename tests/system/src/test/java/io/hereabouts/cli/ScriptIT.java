@@ -24,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ScriptIT {
 
-    private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
-    private static final String PARALLEL = "-XX:+UseParallelGC";
-
     @TempDir
     Path home;
 
@@ -39,20 +36,9 @@ class ScriptIT {
     }
 
     @Test
-    void shouldOptimizeForThroughputUnlessTheWorkIsSmall() throws IOException {
-        String small = Files.write(home.resolve("small file"), new byte[1_000]).toString();
-        String large = Files.write(home.resolve("large"), new byte[1_000_000]).toString();
-
-        assertThat(flags("", "pub")).contains(C1_ONLY, "-XX:+UseSerialGC");
-        assertThat(flags("", "world", "import", small, "--id", "id")).contains(C1_ONLY);
-        assertThat(List.of(
-                        flags("", "up"),
-                        flags("", "world", "import", small, large),
-                        flags("", "world", "import", "--manifest", small),
-                        flags("", "world", "import", "--config", small, "--sql=select")))
-                .allSatisfy(flags -> assertThat(flags)
-                        .contains(PARALLEL, "-XX:MaxInlineLevel=9")
-                        .doesNotContain(C1_ONLY));
+    void shouldUseG1EvenWhereTheJvmWouldChooseTheSerialCollector() {
+        assertThat(flags("-XX:ActiveProcessorCount=1 -XX:+UseGCOverheadLimit", "edge"))
+                .contains("-XX:+UseG1GC");
     }
 
     @Test
@@ -62,38 +48,35 @@ class ScriptIT {
 
     @Test
     void shouldLetTheUserOverrideCollectorCompilerAndHeap() {
-        assertThat(flags("-XX:+UseG1GC -XX:TieredStopAtLevel=4 -Xmx64m", "pub"))
-                .contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=4", "-XX:MaxHeapSize=67108864");
-        assertThat(flags("-XX:+UseTransparentHugePages -XX:+UseGCOverheadLimit", "router"))
-                .contains(PARALLEL);
+        assertThat(flags("-XX:+UseParallelGC -XX:CICompilerCount=2 -Xmx64m", "pub"))
+                .contains("-XX:+UseParallelGC", "-XX:CICompilerCount=2", "-XX:MaxHeapSize=67108864");
     }
 
-    /** The JVM never grows the young generation beyond {@code NewSize} if the heap starts at its largest size. */
+    /** On a Mac without a JDK, {@code java} is a program that only prints an error. */
     @Test
-    void shouldStartWithASmallYoungGenerationOnlyIfItCanGrow() {
-        String smallYoung = "-XX:NewSize=" + (32 << 20);
+    void shouldShowTheErrorOfAJavaThatDoesNotRun() throws IOException {
+        Command.Result result = upWithJava("echo 'Unable to locate a Java Runtime.' >&2; exit 1");
 
-        assertThat(flags("-XX:MaxRAM=256g", "edge")).contains(smallYoung, "-XX:InitialHeapSize=" + (1 << 30));
-        assertThat(flags("-Xmx4g -Xmx256m", "edge")).contains(smallYoung, "-XX:InitialHeapSize=" + (128 << 20));
-        assertThat(flags("-Xms1g -Xmx1g", "edge")).contains(PARALLEL).doesNotContain(smallYoung);
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("Unable to locate a Java Runtime.", "install Java 17 or newer");
+    }
+
+    @Test
+    void shouldRefuseAnOldJava() throws IOException {
+        Command.Result result = upWithJava("echo 'java version \"1.8.0_402\"' >&2");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("1.8.0_402", "install Java 17 or newer");
     }
 
     @Test
     void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
-        Path jdk = home.resolve("jdk");
-        Files.createDirectories(jdk.resolve("bin"));
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17\"");
-        Files.writeString(
-                jdk.resolve("bin/java"),
+        Command.Result result = upWithJava(
                 """
-                #!/usr/bin/env bash
+                [ "$1" != -version ] || exec echo 'openjdk version "17"'
                 for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo incomplete >"${option#*=}"; done
                 kill $PPID
                 """);
-        Files.setPosixFilePermissions(jdk.resolve("bin/java"), PosixFilePermissions.fromString("rwx------"));
-
-        Command.Result result = Command.run(
-                List.of("bash", home.resolve("bin/hereabouts").toString(), "up"), Map.of("JAVA_HOME", jdk.toString()));
 
         assertThat(result.output()).contains("archiving classes");
         assertThat(result.exitCode()).isNotZero();
@@ -111,6 +94,16 @@ class ScriptIT {
                     .contains("1 entity would be imported", "trained")
                     .doesNotContain("incomplete");
         }
+    }
+
+    /** Runs {@code hereabouts up} with the given shell script in place of {@code java}. */
+    private Command.Result upWithJava(String script) throws IOException {
+        Path jdk = home.resolve("jdk");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/usr/bin/env bash\n" + script);
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        return Command.run(
+                List.of("bash", home.resolve("bin/hereabouts").toString(), "up"), Map.of("JAVA_HOME", jdk.toString()));
     }
 
     private List<String> flags(String options, String... arguments) {
