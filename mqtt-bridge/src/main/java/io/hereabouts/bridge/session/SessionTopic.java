@@ -52,7 +52,6 @@ public final class SessionTopic implements SessionStore {
      */
     public SessionTopic(
             EdgeLifecycle lifecycle, EdgeConfig config, RunId run, EdgeLoop loop, BooleanSupplier kafkaDown) {
-
         StoredSessions registry = new StoredSessions();
         this.lifecycle = lifecycle;
         this.fencing = lifecycle.fencing();
