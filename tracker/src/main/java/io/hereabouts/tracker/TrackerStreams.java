@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.apache.kafka.streams.state.Stores;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             this.streams = new KafkaStreams(
                     TrackerTopology.build(
                             topics,
+                            Stores.persistentKeyValueStore(TrackerTopology.STORE),
                             () -> new TrackProcessor(
                                     config, topics.partitions(), rules, clock, quota, metrics, commits)),
                     TrackerTopology.settings(config, topics));

@@ -18,6 +18,7 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.processor.TimestampExtractor;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.Stores;
 
 /**
@@ -49,11 +50,13 @@ final class TrackerTopology {
 
     private TrackerTopology() {}
 
-    static Topology build(TopicCatalogue topics, ProcessorSupplier<byte[], byte[], byte[], byte[]> processor) {
+    static Topology build(
+            TopicCatalogue topics,
+            KeyValueBytesStoreSupplier storage,
+            ProcessorSupplier<byte[], byte[], byte[], byte[]> processor) {
         ByteArrayDeserializer in = new ByteArrayDeserializer();
         ByteArraySerializer out = new ByteArraySerializer();
-        var store = Stores.keyValueStoreBuilder(
-                        Stores.persistentKeyValueStore(STORE), Serdes.String(), Serdes.ByteArray())
+        var store = Stores.keyValueStoreBuilder(storage, Serdes.String(), Serdes.ByteArray())
                 .withLoggingEnabled(topics.trackerChangelog().settings());
         return new Topology()
                 .addSource((AutoOffsetReset) null, PUBLICATIONS, APPEND_TIME, in, in, topics.publications())

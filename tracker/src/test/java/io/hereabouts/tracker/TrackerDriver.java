@@ -28,7 +28,6 @@ import io.hereabouts.testkit.docs.AsyncApi;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.geofence.MovingEntities;
 import io.hereabouts.tracker.rules.RuleResolver;
-import io.hereabouts.tracker.store.SharedRocksDbMemory;
 import io.hereabouts.tracker.time.ClockSetBack;
 import io.hereabouts.tracker.time.TimerClock;
 import io.hereabouts.tracker.time.Uptime;
@@ -61,6 +60,7 @@ import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
 import org.apache.kafka.streams.test.TestRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -104,12 +104,13 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
                 TrackerConfig.of(Settings.load(Optional.empty(), Map.of(), Map.of()), KafkaConnection.to("unused:1"));
         Properties settings = new Properties();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
-        settings.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocksDbMemory.class);
         EntityQuota quota = new EntityQuota(MAX_ENTITIES, 1);
         TrackerMetrics counters = new TrackerMetrics(metrics);
         return new TopologyTestDriver(
                 TrackerTopology.build(
                         TOPICS,
+                        // The test driver would flush RocksDB to disk after every record.
+                        Stores.inMemoryKeyValueStore(TrackerTopology.STORE),
                         () -> restoring(
                                 stored,
                                 new TrackProcessor(
