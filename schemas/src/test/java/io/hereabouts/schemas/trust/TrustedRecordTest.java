@@ -3,6 +3,7 @@ package io.hereabouts.schemas.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.nio.ByteBuffer;
@@ -13,19 +14,19 @@ import org.junit.jupiter.api.Test;
 class TrustedRecordTest {
 
     @Test
-    void shouldBuildARecordInAProcessThatHasNotYetEncodedOne() throws Exception {
+    void shouldCopyARecordInAProcessThatHasNotYetEncodedOne() throws Exception {
         try (ChildProcess child = Jvm.of("builder", FirstRecord.class).small(64).start()) {
             assertThat(child.awaitExit(Duration.ofMinutes(1))).as(child::output).isZero();
         }
     }
 
-    /** Builds a publication with the default location, as the console does when it forgets an entity. */
+    /** Copies a publication, for which Avro looks up the class of its user properties. */
     static final class FirstRecord {
 
         private FirstRecord() {}
 
         public static void main(String[] args) {
-            System.out.println(Publication.newBuilder()
+            Publication original = Publication.newBuilder()
                     .setTopic("a")
                     .setPublicationId("1")
                     .setPublisher("p")
@@ -33,9 +34,10 @@ class TrustedRecordTest {
                     .setQos(1)
                     .setRetain(false)
                     .setEventTime(0L)
-                    .setUserProperties(List.of())
+                    .setUserProperties(List.of(new UserProperty("a", "b")))
                     .setPayload(ByteBuffer.allocate(0))
-                    .build());
+                    .build();
+            System.out.println(Publication.newBuilder(original).build());
         }
     }
 }
