@@ -71,6 +71,8 @@
     <it.excluded.tags>chaos,docker,helm,perf,real-data,release,slow</it.excluded.tags>
     <!-- The number of test JVMs that run at a time. With more JVMs than cores, tests miss their timeouts. -->
     <forkCount>2</forkCount>
+    <!-- The Kafka broker does not start in a Turkish locale, where the upper case of "i" is not "I". -->
+    <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <!-- Tests do not run long enough for the optimizing compiler, which would take half of their CPU time. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- The first option keeps the usual size of the code cache, which the JVM cuts to a fifth at compiler level 1. The
@@ -303,7 +305,7 @@
           <version>3.6.1</version>
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -326,7 +328,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
