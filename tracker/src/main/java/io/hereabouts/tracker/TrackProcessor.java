@@ -190,7 +190,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
     }
 
-    /** Handles the records that change no entity, or delete one. The others go on to {@link EntityTrack#apply}. */
+    /** Decodes a record, and then skips it, forgets entities, or passes it to {@link EntityTrack#apply}. */
     private Outcome track(Record<byte[], byte[]> record) throws UndecodableException {
         if (record.key() == null || record.key().length == 0 || record.value() == null) {
             return deadLetter(record, DeadLetters.UNDECODABLE, "the record has no key or no value");

@@ -69,7 +69,7 @@ public final class GeofenceCollection {
         }
 
         /** Creates the geofence of a moving entity, as it is at one moment. */
-        public Member(CollectionRule rule, String id, Circle circle) {
+        Member(CollectionRule rule, String id, Circle circle) {
             this.rule = rule;
             this.id = id;
             this.geometry = circle.center().point();

@@ -68,7 +68,7 @@ public final class MovingGeofences {
 
     private volatile @Nullable Omission omission;
 
-    public MovingGeofences(CollectionRule rule, EntityPattern pattern, MovingEntities entities) {
+    MovingGeofences(CollectionRule rule, EntityPattern pattern, MovingEntities entities) {
         this.rule = rule;
         this.pattern = pattern;
         this.metres = ((Distance.Fixed) rule.distance()).meters();

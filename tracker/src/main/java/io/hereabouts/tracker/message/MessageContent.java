@@ -22,6 +22,7 @@ public final class MessageContent {
     /** The number of payloads that the latest state of an entity keeps. */
     public static final int MAX_STORED_PAYLOADS = 8;
 
+    /** The size of the largest payload that the latest state or a pending alarm keeps. */
     public static final int MAX_STORED_PAYLOAD_BYTES = 4_096;
 
     /** The size of the largest payload that is copied, which is also the largest that an expression can read. */

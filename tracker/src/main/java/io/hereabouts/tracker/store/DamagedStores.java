@@ -42,8 +42,8 @@ public final class DamagedStores {
      * Verifies the checksums of all stores of an application, and deletes the directory of each task whose store cannot
      * be read. The caller must hold Kafka Streams' lock on the directory, and no store may be open.
      *
-     * <p>Deletes all stores unless {@link #markClosed} has followed the previous call. After a crash, Kafka Streams would
-     * keep the stores of standby tasks, although a power cut can have truncated their changelog.
+     * <p>Deletes all stores unless {@link #markClosed} has followed the previous call. After a crash, Kafka Streams
+     * would keep the stores of standby tasks, although a power cut can have truncated their changelog.
      *
      * @throws ProcessorStateException if a directory cannot be listed or deleted
      */
