@@ -41,7 +41,6 @@ class StatusIT {
     private final String zone = descriptor("zone/1");
     private final NeighborhoodId zoneId = neighborhood(zone);
 
-    /** Each test has its own neighborhood, because the edge remembers the last status of a neighborhood. */
     @BeforeEach
     void define() {
         pipeline.define(zoneId, "a1", "a2");

@@ -273,7 +273,6 @@ final class Language {
                                 + "; join fewer values with +, or use shorter patterns");
             }
             return new Compiled(cel.createProgram(tree), passes, tree.getResultType(), identifiersOf(tree), tree);
-
         } catch (CelValidationException e) {
             rejectForeignOperators(expression);
             CelIssue first = e.getErrors().get(0);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the shell scripts. The script {@code hereabouts} runs without the product's classes here, so the JVM only
- * prints its flags and exits.
+ * Tests the script {@code hereabouts}. The script runs without the product's classes here, so the JVM only prints its
+ * flags and exits.
  */
 class ScriptIT {
 

@@ -536,7 +536,6 @@ class HttpApiIT {
 
     @Test
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
-
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";
         try (Started streams = new Started()) {

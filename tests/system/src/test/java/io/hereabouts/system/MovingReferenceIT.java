@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests geofences and neighborhoods that follow a moving entity, and who may use them. The test writes the Kafka topic
- * {@code state} itself, in place of a tracker. Each test has its own entities and its own degree of longitude.
+ * {@code state} itself, in place of a tracker.
  */
 @SuppressWarnings("NullAway.Init")
 class MovingReferenceIT {
