@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.errors.ProcessorStateException;
 import org.apache.kafka.streams.state.internals.OffsetCheckpoint;
@@ -76,9 +77,11 @@ public final class DamagedStores {
     }
 
     private static void verify(Path task) throws RocksDBException, IOException {
-        new OffsetCheckpoint(task.resolve(".checkpoint").toFile()).read();
+        boolean hasOffsets = !new OffsetCheckpoint(task.resolve(".checkpoint").toFile())
+                .read()
+                .isEmpty();
         Path store = task.resolve("rocksdb").resolve(TopicCatalogue.TRACKER_STORE);
-        if (!Files.exists(store)) {
+        if (!hasOffsets && !Files.exists(store)) {
             return;
         }
         try (Options options = new Options();
@@ -94,8 +97,15 @@ public final class DamagedStores {
                 throw new IOException("a newer Kafka Streams has added a column family, as in Hereabouts 3.0.0");
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
-            try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles)) {
+            try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles);
+                    Stream<Path> files = Files.list(store)) {
                 database.verifyChecksum();
+                // RocksDB accepts a truncated MANIFEST, but the store is then older than its checkpoint says.
+                long tables =
+                        files.filter(file -> file.toString().endsWith(".sst")).count();
+                if (tables > database.getLiveFilesMetaData().size()) {
+                    throw new IOException("the MANIFEST does not list all SST files");
+                }
             }
         }
     }

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -48,7 +49,7 @@ class DamagedStoreIT {
     void shouldRebuildDamagedStoresFromTheChangelog(@TempDir Path directory) throws Exception {
         try (TestKafka shared = TestKafka.shared()) {
             Map<String, String> settings =
-                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "9", "data", directory.toString());
+                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "10", "data", directory.toString());
             TrackerConfig config = TrackerConfig.of(
                     Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to(shared.bootstrapServers()));
             publishEntities(config);
@@ -66,6 +67,7 @@ class DamagedStoreIT {
             Files.delete(files(tasks.resolve("0_5"), ".sst").get(0));
             change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
             addColumnFamilyOfKafkaStreams43(tasks.resolve("0_8/rocksdb/" + TopicCatalogue.TRACKER_STORE));
+            Utils.delete(tasks.resolve("0_9/rocksdb").toFile());
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
 
             runUntilAllEntitiesAreStored(config);
