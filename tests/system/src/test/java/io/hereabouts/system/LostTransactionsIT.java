@@ -171,6 +171,7 @@ class LostTransactionsIT {
 
     @Test
     void shouldAbortOnlyHangingTransactionsOfThisSystem() throws Exception {
+        long offset;
         LogFiles flushed;
         EmbeddedKafka before = launchKafka();
         try (before;
@@ -178,7 +179,9 @@ class LostTransactionsIT {
             Producer<byte[], byte[]> known = begin("hereabouts.tracker-known", producers);
             Producer<byte[], byte[]> foreign = begin("foreign", producers);
             flushed = LogFiles.measure(directory);
-            known.send(new ProducerRecord<>(TOPICS.events(), 0, null, null)).get();
+            offset = known.send(new ProducerRecord<>(TOPICS.events(), 0, null, null))
+                    .get()
+                    .offset();
             commitOffset(foreign, "foreign");
             commitOffset(begin("forgotten", producers), "foreign.hereabouts.tracker");
             commitOffset(begin("hereabouts.tracker-forgotten", producers), TOPICS.trackerGroup());
@@ -191,7 +194,7 @@ class LostTransactionsIT {
         Admin admin = started.add(Admin.create(kafka.base("test")));
         TransactionInspector inspector = started.add(new TransactionInspector(kafka, "test-inspector", TOPICS));
         assertThat(inspector.hanging()).hasSize(2);
-        assertDoctorPrintsTheCommandToAbort();
+        assertDoctorPrintsTheCommandToAbort(offset);
 
         started.add(new HangingTransactions(kafka, TOPICS));
 
@@ -203,7 +206,7 @@ class LostTransactionsIT {
                 .isEqualTo(2);
     }
 
-    private void assertDoctorPrintsTheCommandToAbort() {
+    private void assertDoctorPrintsTheCommandToAbort(long offset) {
         CommandResult doctor = CommandResult.of(
                 new String[] {"doctor", "-p", "1"}, "--set=kafka.bootstrap-servers=" + kafka.bootstrapServers());
 
@@ -213,7 +216,7 @@ class LostTransactionsIT {
                 .asString()
                 .startsWith("FAILED")
                 .contains("kafka-transactions.sh --bootstrap-server " + kafka.bootstrapServers()
-                        + " abort --topic hereabouts.events --partition 0 --start-offset 0")
+                        + " abort --topic hereabouts.events --partition 0 --start-offset " + offset)
                 .doesNotContain("--partition 1");
     }
 
