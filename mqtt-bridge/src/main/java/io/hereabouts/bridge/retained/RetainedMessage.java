@@ -22,6 +22,7 @@ public abstract class RetainedMessage {
      * client that stops reading cannot fill the heap with messages that have since been replaced. Such a client
      * receives the replacements as live messages.
      */
+    @SuppressWarnings("this-escape") // The reference only stores this object.
     private final Reference<RetainedMessage> reference = new SoftReference<>(this);
 
     /**
