@@ -46,8 +46,8 @@ final class StreamsSettings {
         consumer(s, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 256 << 10);
         consumer(s, ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
 
-        // Without lingering, the first delivery of each batch of publications would get a request of its own.
-        producer(s, ProducerConfig.LINGER_MS_CONFIG, 1);
+        // Only one request is in flight, so deliveries form batches under load even without lingering.
+        producer(s, ProducerConfig.LINGER_MS_CONFIG, 0);
         s.putIfAbsent(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 256 << 10);
         producer(s, ProducerConfig.ACKS_CONFIG, "all");
         // Without idempotence, a retry after a leader change can reorder deliveries, and edges would drop the overtaken

@@ -75,7 +75,7 @@ class RouterConfigTest {
                 .containsEntry("num.standby.replicas", 0)
                 .containsEntry("group.protocol", "classic")
                 .containsEntry("main.consumer.auto.offset.reset", "none")
-                .containsEntry("producer.linger.ms", 1);
+                .containsEntry("producer.linger.ms", 0);
         assertThat(settings.get("task.assignor.class")).asString().endsWith(".StickyTaskAssignor");
     }
 }
