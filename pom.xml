@@ -59,6 +59,9 @@
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipITs>false</skipITs>
+    <!-- Only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as warnings, because that
+         takes five more minutes. -->
+    <errorprone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(target/generated-.*|src/test)/.*</errorprone.scope>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
     <!-- In the profile "full", JaCoCo sets this property to the option that loads its agent. -->
@@ -454,7 +457,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs Error Prone and NullAway on all code. This takes minutes, so only .ci/run and ./verify full do it. -->
+      <!-- Runs Error Prone and NullAway. This takes minutes, so only .ci/run and ./verify full do it. -->
       <id>errorprone</id>
       <activation>
         <property><name>env.ERRORPRONE</name></property>
@@ -468,7 +471,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*
+                <arg>-Xplugin:ErrorProne ${errorprone.scope}
                   -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
                   -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
@@ -555,6 +558,7 @@
         <it.tags/>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
+        <errorprone.scope>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*</errorprone.scope>
         <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300
           -Dhereabouts.history.outage-seconds=300</test.jvm.args>
       </properties>
