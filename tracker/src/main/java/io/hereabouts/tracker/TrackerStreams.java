@@ -77,7 +77,9 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             DamagedStores.deleteIn(directory);
             streams.start();
         } catch (RuntimeException e) {
-            close();
+            // Unlike close(), this does not mark the stores as closed, because some may be left from a crash.
+            streams.close(CLOSE_TIMEOUT);
+            clock.close();
             throw e;
         }
     }
