@@ -35,6 +35,8 @@ class FullHeapIT {
     void shouldStartWithAllThatItHasAcceptedAndLetAnOperatorDeleteSessions(@TempDir Path data) throws Exception {
         Jvm up = Jvm.of("up", Hereabouts.class)
                 .small(192)
+                // The budgets must fit under the collector that the launcher selects.
+                .options(List.of("-XX:-UseSerialGC", "-XX:+UseG1GC"))
                 .options(List.of("-XX:+ExitOnOutOfMemoryError", "-Dlogback.configurationFile=hereabouts-logback.xml"))
                 .arguments("up", "--set", "data=" + data, "--set", "mqtt.port=" + mqtt, "--set", "http.port=" + http)
                 .arguments("--set", "kafka.port=" + Ports.free(), "--set", "console.port=" + Ports.free());
