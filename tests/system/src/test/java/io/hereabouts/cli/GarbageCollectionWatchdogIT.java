@@ -1,13 +1,17 @@
 package io.hereabouts.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.cli.GarbageCollectionWatchdog.Sample;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GarbageCollectionWatchdogIT {
 
     @ParameterizedTest
-    @CsvSource({"Serial, 95", "Parallel, 85", "G1, 85", "Z, 80"})
+    @CsvSource({"Serial, 90", "Parallel, 85", "G1, 85", "Z, 80"})
     void shouldExitWhenTheHeapIsNearlyFull(String collector, int livePercent) throws InterruptedException {
         try (ChildProcess process = Jvm.of(collector, Thrashing.class)
                 .options(List.of("-Xms128m", "-Xmx128m", "-XX:-UseCompressedOops"))
@@ -36,6 +40,7 @@ class GarbageCollectionWatchdogIT {
 
         public static void main(String[] args) {
             GarbageCollectionWatchdog.start(Duration.ofSeconds(1));
+            awaitFirstSample();
             long liveBytes = Runtime.getRuntime().maxMemory() * Integer.parseInt(args[0]) / 100;
             Queue<Node> chains = new ArrayDeque<>();
             while (true) {
@@ -48,6 +53,18 @@ class GarbageCollectionWatchdogIT {
                     chains.remove();
                 }
             }
+        }
+
+        /**
+         * Lets the watchdog load its classes first, as it does in a server. Between collections that follow each other
+         * at once, loading them can take minutes on a busy machine.
+         */
+        private static void awaitFirstSample() {
+            var unused = Sample.take().hasThrashedSince(Sample.take());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
+                            .anyMatch(thread -> thread.getThreadName().startsWith("hereabouts-gc-watchdog")
+                                    && thread.getWaitedCount() > 1));
         }
     }
 }
