@@ -33,8 +33,8 @@ class GenerationAdminIT {
                 late.subscribe(List.of(topics.publications()));
                 await().until(() -> !late.poll(Duration.ofMillis(100)).isEmpty());
                 admin.delete(topics);
-// The broker accepts commits until it has learned of the deletion from the controller.
-await().until(() -> !late.listTopics().containsKey(topics.publications()));
+                // The broker accepts commits until it has learned of the deletion from the controller.
+                await().until(() -> !late.listTopics().containsKey(topics.publications()));
                 CompletableFuture<Void> commit = Background.run(late::commitSync);
 
                 await().atMost(Duration.ofSeconds(20)).until(() -> admin.deleteGroup(group));
