@@ -44,7 +44,7 @@ class ReleaseIT {
         ShellCommand.run(
                 """
                 mkdir path 'with space' && tar -xzf "$ARCHIVE" -C 'with space' \
-                && ln -s "$PWD"/with*/*/bin/hereabouts $(type -P bash dirname readlink sed wc mv rm touch mkdir grep) path""",
+                && ln -s "$PWD"/with*/*/bin/hereabouts $(type -P bash dirname readlink mktemp mv rm touch grep) path""",
                 directory,
                 Map.of("ARCHIVE", archive.toString()));
     }
