@@ -175,6 +175,14 @@ public final class Backpressure {
         skipped.clear();
         minimum = Math.min(0, minimum) + MINIMUM_PER_TICK;
         giveTurns();
+        // Connections that have waited get the new allowance first. Otherwise the user's other connections could use it
+        // up in every tick.
+        for (Deque<Publisher> publishers : waiting.values()) {
+            while (!publishers.isEmpty() && publishers.element().tryLeaveQueue()) {
+                publishers.remove();
+            }
+        }
+        waiting.values().removeIf(Deque::isEmpty);
     }
 
     /** Returns whether the write buffer is too full even for connections that need not wait for a turn. */
@@ -226,6 +234,9 @@ public final class Backpressure {
         private long skipsUsedUntil = Long.MIN_VALUE;
         private @Nullable CompletableFuture<Void> pause;
 
+        /** Whether the connection's own rate was low enough when it last tried to skip the queue. */
+        private boolean isInfrequent;
+
         private Publisher(String user) {
             this.user = user;
         }
@@ -273,9 +284,8 @@ public final class Backpressure {
         private boolean trySkipQueue(long cost) {
             long now = clock.getAsLong();
             long until = Math.max(skipsUsedUntil, now) + SKIP_INTERVAL_MILLIS * (1 + cost / COST_PER_TURN);
-            if (until > now + SKIP_BURST * SKIP_INTERVAL_MILLIS
-                    || skipped.getOrDefault(user, 0L) >= MAX_SKIPPED_PER_TICK
-                    || isBufferFull()) {
+            isInfrequent = until <= now + SKIP_BURST * SKIP_INTERVAL_MILLIS;
+            if (!isInfrequent || skipped.getOrDefault(user, 0L) >= MAX_SKIPPED_PER_TICK || isBufferFull()) {
                 return false;
             }
             skipsUsedUntil = until;
@@ -337,14 +347,26 @@ public final class Backpressure {
          * one turn has to collect several turns.
          */
         private boolean takeTurn() {
-            Runnable task = resume;
             collected += COST_PER_TURN;
-            if (task != null && collected >= needed) {
-                resume = null;
-                reserve(collected);
-                task.run();
+            if (resume != null && collected >= needed) {
+                endWait(collected);
             }
             return resume == null;
+        }
+
+        /** Returns whether the wait is over without a turn, because the publisher may skip the queue now. */
+        private boolean tryLeaveQueue() {
+            if (resume != null && isInfrequent && trySkipQueue(needed)) {
+                endWait(needed);
+            }
+            return resume == null;
+        }
+
+        private void endWait(long cost) {
+            Runnable task = Objects.requireNonNull(resume);
+            resume = null;
+            reserve(cost);
+            task.run();
         }
 
         /** Stops waiting, and releases the reserved capacity. Must be called at the end of the connection. */

@@ -317,4 +317,16 @@ class BackpressureSimulationTest {
         assertThat(maxLatency).isLessThan(2_000);
         assertThat(sensor.pauses).isZero();
     }
+
+    @Test
+    void shouldNotStarveSlowDevicesThatOnceHadToWait() {
+        storedPerSecond = 100_000;
+        routedPerSecond = 8_000;
+        List<Device> crowd = crowd(12_000, 1);
+        run(10);
+        run(4);
+
+        assertThat(crowd.stream().filter(device -> device.accepted == 0).count())
+                .isZero();
+    }
 }
