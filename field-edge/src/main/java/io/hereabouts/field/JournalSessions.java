@@ -114,7 +114,7 @@ final class JournalSessions implements SessionStore {
     long lowestNeeded() {
         return Math.min(
                 peers.checkpoint(peers.self().value())
-                        .map(last -> Math.min(last.getAcknowledged(), last.getRead()))
+                        .map(last -> Math.min(last.getListed(), last.getRead()))
                         .orElse(0L),
                 peers.registry().lowestNeeded(JournalLog.NAME.topic()).orElse(Long.MAX_VALUE));
     }

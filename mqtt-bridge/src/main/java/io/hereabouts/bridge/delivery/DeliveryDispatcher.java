@@ -243,11 +243,11 @@ public final class DeliveryDispatcher {
     /**
      * Decodes the outbox of a stored session. Pass the result to either {@link #resume} or {@link #end}.
      *
-     * @param acknowledged the last checkpoint of the edge that stored the session; null if there is none
+     * @param checkpoint see {@link StoredOutbox#restore}
      */
-    public Outbox decode(String client, StoredOutbox stored, @Nullable LogPosition acknowledged)
+    public Outbox decode(String client, StoredOutbox stored, @Nullable LogPosition checkpoint)
             throws UndecodableException {
-        return stored.restore(client, acknowledged, outboxes);
+        return stored.restore(client, checkpoint, outboxes);
     }
 
     /**
@@ -265,8 +265,8 @@ public final class DeliveryDispatcher {
     }
 
     /** Encodes an outbox for storage; see {@link StoredOutbox#of}. */
-    public StoredOutbox encode(Outbox outbox, boolean lagging) {
-        return StoredOutbox.of(outbox, position, lagging, logs);
+    public StoredOutbox encode(Outbox outbox, boolean lagging, boolean isReleased) {
+        return StoredOutbox.of(outbox, position, lagging, isReleased, logs);
     }
 
     /**

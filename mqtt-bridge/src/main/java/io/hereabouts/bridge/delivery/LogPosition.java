@@ -21,11 +21,16 @@ public record LogPosition(EdgeId edge, long offset, int leaderEpoch, Watermarks 
 
     /**
      * Returns the position in a checkpoint up to which the edge's clients have acknowledged every copy. This position
-     * does not apply to lagging sessions, which store their own positions.
+     * does not apply to lagging sessions, whose cursors list their copies.
      */
     public static LogPosition acknowledged(EdgeId edge, EdgeCheckpoint checkpoint) {
         return new LogPosition(
                 edge, checkpoint.getAcknowledged(), Watermarks.of(checkpoint.getAcknowledgedWatermarks()));
+    }
+
+    /** Returns the position in a checkpoint up to which the cursors that follow the checkpoint list every copy. */
+    public static LogPosition listed(EdgeId edge, EdgeCheckpoint checkpoint) {
+        return new LogPosition(edge, checkpoint.getListed(), Watermarks.of(checkpoint.getListedWatermarks()));
     }
 
     /** Returns the position in a checkpoint at which the edge's consumer resumes after a restart. */

@@ -60,6 +60,9 @@ public final class Outbox {
      */
     boolean changed;
 
+    /** See {@link #hasUnlistedChanges}. */
+    boolean unlisted;
+
     /** True if the next call of {@link Outboxes#takeActiveClients} will return this client. */
     boolean watched;
 
@@ -170,7 +173,7 @@ public final class Outbox {
                 payloads.keep(copy, message);
             }
             waiting.add(copy);
-            outboxes.watch(this);
+            markUnlisted();
         }
         pump(now);
     }
@@ -282,7 +285,7 @@ public final class Outbox {
     void finish(Copy copy) {
         payloads.free(copy);
         copy.state = Copy.State.DONE;
-        markChanged();
+        markCopyRemoved();
     }
 
     /** {@linkplain #finish Finishes} a copy that the client has not received. */
@@ -386,8 +389,7 @@ public final class Outbox {
      */
     public boolean isLagging() {
         Copy oldest = oldest();
-        return isCatchingUp()
-                || events.needOwnCursor(client)
+        return needsOwnOffset()
                 || losses.count() > 0
                 || (!placeholders.isEmpty()
                         && placeholders.stream()
@@ -414,6 +416,30 @@ public final class Outbox {
      */
     public boolean hasChanged() {
         return changed || events.haveChanged(client);
+    }
+
+    /** Returns whether no offset in the edge's checkpoint can replace the offset in the session's cursor. */
+    public boolean needsOwnOffset() {
+        return isCatchingUp() || events.needOwnCursor(client);
+    }
+
+    /**
+     * Returns whether deliveries have added or displaced copies since the last {@link StoredOutbox#of}. Storing such
+     * changes can wait, because a restored session repeats them when it reads these deliveries again.
+     */
+    public boolean hasUnlistedChanges() {
+        return unlisted;
+    }
+
+    private void markUnlisted() {
+        unlisted = true;
+        outboxes.watch(this);
+    }
+
+    /** Notes that a copy is gone. A full queue of an offline session must not cause a write in every round. */
+    void markCopyRemoved() {
+        changed |= isConnected();
+        markUnlisted();
     }
 
     void markChanged() {

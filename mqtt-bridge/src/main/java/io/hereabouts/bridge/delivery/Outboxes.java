@@ -367,7 +367,8 @@ public final class Outboxes {
     private void recordLoss(String client, int qos, DropReason reason, String cause) {
         Outbox outbox = byClient.get(client);
         if (outbox != null) {
-            outbox.countLosses(1);
+            outbox.losses.add(1);
+            outbox.markCopyRemoved();
         }
         metrics.dropped(reason, qos);
         log.dropped(client, reason, cause, clock.millis());

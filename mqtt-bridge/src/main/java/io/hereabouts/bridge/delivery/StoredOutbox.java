@@ -32,8 +32,10 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
      * @param lagging false if the session may resume from a later checkpoint of the edge. That is allowed only if the
      *     outbox is not {@linkplain Outbox#isLagging lagging}, and the caller must store the outbox again when it
      *     begins to lag.
+     * @param isReleased whether the session is leaving this edge, so that later checkpoints say nothing about it
      */
-    public static StoredOutbox of(Outbox outbox, LogPosition consumed, boolean lagging, DeliveryLog log) {
+    public static StoredOutbox of(
+            Outbox outbox, LogPosition consumed, boolean lagging, boolean isReleased, DeliveryLog log) {
         CopyQueue waiting = outbox.waiting;
         List<Copy> first = new ArrayList<>(outbox.window.copies());
         first.addAll(waiting.front());
@@ -45,8 +47,11 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             pages.put(waiting.firstPage() + pages.size(), page.framed());
         }
         Map<String, Long> needs = new HashMap<>();
+        boolean followsCheckpoint = lagging && !isReleased && !outbox.needsOwnOffset();
         if (lagging) {
-            needs.put(log.of(position.edge()).topic(), position.offset());
+            if (!followsCheckpoint) {
+                needs.put(log.of(position.edge()).topic(), position.offset());
+            }
             BiConsumer<String, Long> need = (topic, offset) -> needs.merge(topic, offset, Math::min);
             front.needs().forEach(need);
             waiting.pages().forEach(page -> page.needs().forEach(need));
@@ -57,12 +62,14 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             placeholder.toRecord().ifPresent(placeholders::add);
         }
         outbox.changed = false;
+        outbox.unlisted = false;
         return new StoredOutbox(
                 new StoredQueue(
                         position.edge().value(),
                         position.offset(),
                         position.watermarks().toList(),
                         lagging,
+                        followsCheckpoint,
                         outbox.window.packetIds(),
                         ByteBuffer.wrap(front.framed()),
                         waiting.firstPage(),
@@ -107,6 +114,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 offset,
                 restored == null ? List.of() : restored.toList(),
                 true,
+                false,
                 exchanges.stream().map(copy -> -copy.packetId).toList(),
                 ByteBuffer.wrap(Page.of(exchanges).framed()),
                 0L,
@@ -122,26 +130,45 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
     public static StoredQueue emptyAt(EdgeId edge, long offset) {
         ByteBuffer none = ByteBuffer.wrap(Page.of(List.of()).framed());
         return new StoredQueue(
-                edge.value(), offset, List.of(), true, List.of(), none, 0L, 0, none, Map.of(), 0L, false, List.of());
+                edge.value(),
+                offset,
+                List.of(),
+                true,
+                false,
+                List.of(),
+                none,
+                0L,
+                0,
+                none,
+                Map.of(),
+                0L,
+                false,
+                List.of());
     }
 
     /**
      * Decodes the outbox, which then has to catch up. If the outbox was not lagging and the checkpoint is later than
-     * its cursor, the result is an empty outbox at the checkpoint.
+     * its cursor, the result is an empty outbox at the checkpoint. A lagging outbox that follows the
+     * checkpoint also continues there, but keeps its copies.
      *
-     * @param acknowledged the last checkpoint of the edge that stored the outbox; null if there is none
+     * @param checkpoint the position for this kind of cursor in the last checkpoint of the edge that stored the outbox;
+     *     null if there is none
      */
-    Outbox restore(String client, @Nullable LogPosition acknowledged, Outboxes all) throws UndecodableException {
+    Outbox restore(String client, @Nullable LogPosition checkpoint, Outboxes all) throws UndecodableException {
         EdgeId edge = EdgeId.of(queue.getEdge());
         Watermarks seen = Watermarks.of(queue.getWatermarks());
-        if (!queue.getLagging() && acknowledged != null && acknowledged.offset() > queue.getOffset()) {
-            Progress progress = new Progress(edge, acknowledged.offset(), seen.merged(acknowledged.watermarks()));
+        Progress progress = new Progress(edge, queue.getOffset(), seen);
+        boolean follows = !queue.getLagging() || queue.getFollowsCheckpoint();
+        if (follows && checkpoint != null && checkpoint.offset() > queue.getOffset()) {
+            progress = new Progress(edge, checkpoint.offset(), seen.merged(checkpoint.watermarks()));
+        }
+        if (!queue.getLagging() && progress.offset > queue.getOffset()) {
             Outbox empty = all.newOutbox(client, progress);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
             empty.upgradesQos = queue.getUpgradesQos();
             return empty;
         }
-        Outbox outbox = all.newOutbox(client, new Progress(edge, queue.getOffset(), seen));
+        Outbox outbox = all.newOutbox(client, progress);
         outbox.upgradesQos = queue.getUpgradesQos();
         outbox.losses.add(queue.getLost());
         outbox.storedPlaceholders = queue.getPlaceholders();

@@ -24,6 +24,7 @@ final class Checkpoints {
     private final DeliveryDispatcher deliveries;
     private final Outboxes outboxes;
     private final SharedSubscriptions shared;
+    private final CursorSweep sweep;
 
     /** The position at which the current round began. */
     private LogPosition roundBegin;
@@ -48,6 +49,13 @@ final class Checkpoints {
         this.acknowledged = peers.checkpoint(peers.self().value())
                 .map(last -> LogPosition.acknowledged(read.edge(), last))
                 .orElse(read);
+        this.sweep = new CursorSweep(peers.checkpoint(peers.self().value())
+                .map(last -> LogPosition.listed(read.edge(), last))
+                .orElse(read));
+    }
+
+    CursorSweep sweep() {
+        return sweep;
     }
 
     void beginRound() {
@@ -64,6 +72,7 @@ final class Checkpoints {
     void advance(boolean endsRound) {
         if (endsRound) {
             acknowledged = roundBegin;
+            sweep.endRound(acknowledged);
         }
         for (LogPosition candidate : List.of(roundBegin, deliveries.position())) {
             if (candidate.offset() <= shared.lowestRerouting()) {
@@ -84,6 +93,8 @@ final class Checkpoints {
                 .setStopped(stopped)
                 .setAcknowledged(acknowledged.offset())
                 .setAcknowledgedWatermarks(acknowledged.watermarks().toList())
+                .setListed(sweep.listed().offset())
+                .setListedWatermarks(sweep.listed().watermarks().toList())
                 .setRead(read.offset())
                 .setReadLeaderEpoch(read.leaderEpoch())
                 .setReadWatermarks(read.watermarks().toList());
@@ -111,7 +122,7 @@ final class Checkpoints {
     void deleteUnneededDeliveries() {
         DeliveryLog logs = deliveries.logs();
         EdgeId self = peers.self();
-        long neededHere = Math.min(Math.min(acknowledged.offset(), read.offset()), deliveries.lowestNeeded());
+        long neededHere = Math.min(Math.min(sweep.listed().offset(), read.offset()), deliveries.lowestNeeded());
         long needed = Math.min(
                 neededHere, peers.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
         logs.deleteBefore(self, Math.min(needed, neededBefore));

@@ -80,7 +80,7 @@ final class SessionEncoder {
      * tombstones. In this order, a crash after any record leaves a complete session. A session without a cursor is
      * never restored, so its subscriptions are stored only for diagnostics.
      *
-     * @param lagging whether the cursor must be valid without the edge's checkpoint; see {@link StoredOutbox#of}
+     * @param lagging whether the listed copies stay valid after a later checkpoint; see {@link StoredOutbox#of}
      */
     void encode(OwnClaim own, boolean lagging, long now, List<SessionLog.Entry> out) {
         WrittenSession written = own.written;
@@ -123,7 +123,8 @@ final class SessionEncoder {
         List<String> unsubscribed =
                 session == null ? List.copyOf(written.subscriptions.keySet()) : encodeSubscriptions(own, out);
         if (session != null && hasQueue) {
-            StoredOutbox outbox = deliveries.encode(session.outbox, lagging);
+            StoredOutbox outbox =
+                    deliveries.encode(session.outbox, lagging, own.state().isFinal());
             outbox.pages().forEach((number, page) -> parts.put(SessionKey.PAGE_PREFIX + number, page));
             queue = outbox.queue();
             Events.Stored state = events.encode(own.client).orElse(null);
@@ -132,7 +133,8 @@ final class SessionEncoder {
                 storedEvents = state.cursor();
             }
             Cursor current = session.outbox.isEmpty() ? Cursor.EMPTY_QUEUE : Cursor.CURRENT_QUEUE;
-            written.cursor = lagging ? Cursor.LAGGING_QUEUE : current;
+            Cursor behind = queue.getFollowsCheckpoint() ? Cursor.LISTED_QUEUE : Cursor.OWN_OFFSET;
+            written.cursor = lagging ? behind : current;
             written.offset = deliveries.position().offset();
             written.at = now;
         }

@@ -247,10 +247,12 @@ final class SessionLifecycle {
         }
         Map<Long, byte[]> pages = stored.pages(SessionKey.PAGE_PREFIX, queue.getFirstPage(), queue.getPages());
         try {
-            LogPosition acknowledged = peers.checkpoint(stored.edge())
-                    .map(last -> LogPosition.acknowledged(EdgeId.of(stored.edge()), last))
+            EdgeId edge = EdgeId.of(stored.edge());
+            LogPosition checkpoint = peers.checkpoint(stored.edge())
+                    .map(last ->
+                            queue.getLagging() ? LogPosition.listed(edge, last) : LogPosition.acknowledged(edge, last))
                     .orElse(null);
-            return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), acknowledged);
+            return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), checkpoint);
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
             metrics.dropped(DropReason.SESSION_ENDED, 1);

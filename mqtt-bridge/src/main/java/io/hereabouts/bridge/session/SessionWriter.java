@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client that acknowledges its messages promptly causes no writes. Each round of one second ends with a checkpoint
  * at the offset of the deliveries where the round began. Only a <em>lagging</em> session, which still has a copy from
- * before that offset, needs a new cursor of its own.
+ * before that offset, needs a new cursor of its own. The cursor of a lagging or offline session lists its queue, and
+ * the {@link CursorSweep} adds later copies to it.
  *
  * <p>Performs no I/O. Confined to the edge loop.
  */
@@ -34,13 +35,12 @@ final class SessionWriter {
     private static final long MAX_COMMIT_BYTES = 8L << 20;
 
     /**
-     * The number of deliveries after which the cursor of a lagging session is written again, even if the session has
+     * The number of deliveries after which a cursor with its own offset is written again, even if the session has
      * not changed. This limits how many deliveries must be read when the session is restored.
      */
     private static final long REFRESH_RECORDS = 100_000;
 
     private static final long REFRESH_MILLIS = 600_000;
-    private static final int REFRESHES_PER_ROUND = 1_000;
 
     /**
      * What happens when a commit is complete.
@@ -57,12 +57,10 @@ final class SessionWriter {
     private final DeliveryDispatcher deliveries;
     private final Outboxes outboxes;
     private final Checkpoints checkpoints;
+    private final CursorSweep sweep;
     private final OrphanedPages orphans;
     private final HeldInterests held;
     private final Set<OwnClaim> dirty = new LinkedHashSet<>();
-
-    /** The claims of the sessions that were lagging when they were last written, the least recently written first. */
-    private final Set<OwnClaim> laggingClaims = new LinkedHashSet<>();
 
     private List<SessionLog.Entry> entries = new ArrayList<>();
     private List<Runnable> waiters = new ArrayList<>();
@@ -95,6 +93,7 @@ final class SessionWriter {
         this.deliveries = deliveries;
         this.outboxes = outboxes;
         this.checkpoints = checkpoints;
+        this.sweep = checkpoints.sweep();
         this.orphans = orphans;
         this.held = held;
     }
@@ -155,7 +154,7 @@ final class SessionWriter {
 
     /** Cancels the claim's pending write. The tasks that waited for the write run after the next commit. */
     void forget(OwnClaim own) {
-        laggingClaims.remove(own);
+        own.written.awaitsSweep = false;
         dirty.remove(own);
         own.written.moveWaitersTo(waiters);
         schedule();
@@ -216,7 +215,12 @@ final class SessionWriter {
                 done.stopped.complete(null);
             }
             outboxes.flush();
-            if (roundOver || !dirty.isEmpty() || !entries.isEmpty() || !waiters.isEmpty() || stopping != null) {
+            if (roundOver
+                    || sweep.hasDueCursors()
+                    || !dirty.isEmpty()
+                    || !entries.isEmpty()
+                    || !waiters.isEmpty()
+                    || stopping != null) {
                 schedule();
             }
         }
@@ -253,8 +257,9 @@ final class SessionWriter {
         while (!dirty.isEmpty() && bytes < MAX_COMMIT_BYTES) {
             OwnClaim own = dirty.iterator().next();
             dirty.remove(own);
-            write(own, own.session != null && own.session.outbox.isLagging());
+            write(own);
         }
+        sweep.writeSome(this::write);
         entries.addAll(0, orphans.takeRecords());
         boolean isComplete = dirty.isEmpty();
         if (isComplete) {
@@ -280,14 +285,18 @@ final class SessionWriter {
     private void selectForRound() {
         for (String client : outboxes.takeActiveClients()) {
             OwnClaim own = claims.get(client);
-            if (own != null && own.session != null && isOutdated(own.written, own.session.outbox)) {
+            if (own == null || own.session == null) {
+                continue;
+            }
+            if (isOutdated(own.written, own.session.outbox)) {
                 dirty.add(own);
+            } else if (needsRefresh(own.written, own.session.outbox)) {
+                sweep.add(own);
             }
         }
-        laggingClaims.stream()
-                .takeWhile(own -> needsRefresh(own.written))
-                .limit(stopping == null ? REFRESHES_PER_ROUND : Long.MAX_VALUE)
-                .forEach(dirty::add);
+        if (stopping != null) {
+            claims.all().stream().filter(own -> own.written.awaitsSweep).forEach(dirty::add);
+        }
     }
 
     private boolean isOutdated(WrittenSession written, Outbox outbox) {
@@ -298,23 +307,32 @@ final class SessionWriter {
             case EMPTY_QUEUE -> rewound || outbox.isLagging();
             case CURRENT_QUEUE ->
                 rewound || outbox.isLagging() || (outbox.hasChanged() && checkpoints.roundBegin() <= written.offset);
-            case LAGGING_QUEUE -> rewound || outbox.hasChanged();
+            case LISTED_QUEUE -> rewound || outbox.hasChanged() || outbox.needsOwnOffset();
+            case OWN_OFFSET -> rewound || outbox.hasChanged();
         };
     }
 
-    private boolean needsRefresh(WrittenSession written) {
+    private boolean needsRefresh(WrittenSession written, Outbox outbox) {
+        if (written.cursor != Cursor.OWN_OFFSET) {
+            return written.cursor == Cursor.LISTED_QUEUE && outbox.hasUnlistedChanges();
+        }
         long behind = deliveries.position().offset() - written.offset;
         return behind > 0
                 && (stopping != null || behind >= REFRESH_RECORDS || clock.millis() - written.at >= REFRESH_MILLIS);
     }
 
+    /** Adds a session that stays on this edge to the commit, and returns the number of bytes. */
+    private long write(OwnClaim own) {
+        long before = bytes;
+        Session session = own.session;
+        write(own, session != null && (session.connection == null || session.outbox.isLagging()));
+        return bytes - before;
+    }
+
     private void write(OwnClaim own, boolean lagging) {
         List<SessionLog.Entry> next = new ArrayList<>();
         encoder.encode(own, lagging, clock.millis(), next);
-        laggingClaims.remove(own);
-        if (own.written.cursor == Cursor.LAGGING_QUEUE) {
-            laggingClaims.add(own);
-        }
+        own.written.awaitsSweep = false;
         if (hasOversized(next)) {
             next.removeIf(entry -> entry.value() != null && !entry.key().part().equals(SessionKey.CLAIM));
             loop.execute(() -> own.driver.tooLarge(own));

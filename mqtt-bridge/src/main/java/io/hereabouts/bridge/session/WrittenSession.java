@@ -24,9 +24,13 @@ final class WrittenSession {
          */
         CURRENT_QUEUE,
         /**
-         * The session is lagging, so it must be restored from the cursor's offset and not from the edge's checkpoint.
+         * The session is offline or lagging, so the listed copies stay valid. The position of the {@link CursorSweep} in
+         * a later checkpoint replaces the cursor's offset.
          */
-        LAGGING_QUEUE;
+        LISTED_QUEUE,
+
+        /** The session must be restored from the cursor's own offset, whatever the edge's checkpoint says. */
+        OWN_OFFSET;
 
         boolean hasQueue() {
             return this != NONE && this != WILLS_ONLY;
@@ -50,6 +54,9 @@ final class WrittenSession {
 
     SessionState state = SessionState.CLAIMING;
     Cursor cursor = Cursor.NONE;
+
+    /** True while the cursor waits for the {@link CursorSweep}. */
+    boolean awaitsSweep;
 
     @Nullable
     SessionClaim claim;

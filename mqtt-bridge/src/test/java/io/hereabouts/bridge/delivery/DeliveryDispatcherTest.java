@@ -200,7 +200,7 @@ class DeliveryDispatcherTest {
         RecordingLink link = new RecordingLink(10);
         link.upgradesQos = true;
         before.connected(link, null, 0);
-        StoredOutbox stored = dispatcher.encode(before, false);
+        StoredOutbox stored = dispatcher.encode(before, false, false);
         for (int i = 0; i < 2; i++) {
             edge.log.append(from, i, ScriptedLog.publication("m" + i, 0, 0), NORTH.handle());
         }

@@ -160,7 +160,7 @@ class StoredOutboxTest {
     }
 
     private StoredOutbox store(Outbox which, boolean lagging) {
-        return StoredOutbox.of(which, at(offered), lagging, edge.log);
+        return StoredOutbox.of(which, at(offered), lagging, false, edge.log);
     }
 
     private static LogPosition at(long offset) {

@@ -28,8 +28,8 @@ public final class ScriptedPeers {
      * @param values changes the default checkpoint, which is that of a running edge that has read nothing
      */
     public void checkpoint(String edge, UnaryOperator<EdgeCheckpoint.Builder> values) {
-        EdgeCheckpoint empty =
-                new EdgeCheckpoint("run", 0L, false, 0L, List.of(), 0L, 0, List.of(), List.of(), List.of());
+        EdgeCheckpoint empty = new EdgeCheckpoint(
+                "run", 0L, false, 0L, List.of(), 0L, List.of(), 0L, 0, List.of(), List.of(), List.of());
         byte[] value =
                 Framing.encode(values.apply(EdgeCheckpoint.newBuilder(empty)).build());
         peers.registry()

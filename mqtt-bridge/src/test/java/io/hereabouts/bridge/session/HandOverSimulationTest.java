@@ -16,6 +16,7 @@ import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -284,6 +285,67 @@ class HandOverSimulationTest {
     }
 
     @Test
+    void shouldNeitherRewriteAnUntouchedOfflineSessionNorReadOldDeliveriesForIt() {
+        start(1);
+        clients.clear();
+        SimulatedClient offline = connectAndSubscribe(new SimulatedClient("offline", kafka, random), "topic");
+        connectAndSubscribe(new SimulatedClient("busy", kafka, random), "other");
+        queueWhileOffline(offline, 3);
+        long writes = cursorWrites(offline);
+
+        stream("other", 15);
+        runFor(5_000);
+        assertThat(cursorWrites(offline)).isEqualTo(writes);
+        edges.get(0).dead = true;
+        kafka.log("east").recordsRead = 0;
+        offline.connect(edges.get(1));
+        runUntil(() -> offline.received.size() == 3
+                && !edges.get(1)
+                        .sessions
+                        .claims
+                        .session(offline.id)
+                        .orElseThrow()
+                        .outbox
+                        .isCatchingUp());
+
+        assertThat(kafka.log("east").recordsRead)
+                .as("one batch with the payloads")
+                .isLessThan(110);
+    }
+
+    @Test
+    void shouldRarelyWriteAnOfflineSessionWithASteadyStreamAndLoseNothingInACrash() {
+        start(1);
+        clients.clear();
+        SimulatedClient offline = connectAndSubscribe(new SimulatedClient("offline", kafka, random), "topic");
+        queueWhileOffline(offline, 0);
+        long writes = cursorWrites(offline);
+
+        stream("topic", 30);
+        assertThat(cursorWrites(offline) - writes).isBetween(1L, 3L);
+        edges.get(0).dead = true;
+        settle();
+
+        assertGotEverythingInOrder(offline);
+    }
+
+    /** Publishes 30 messages of QoS 2 in each second. */
+    private void stream(String topic, int seconds) {
+        for (int i = 0; i < 30 * seconds; i++) {
+            kafka.publish(1, topic, 2, "id", "1/2/" + kafka.ends()[1]);
+            runFor(33);
+        }
+    }
+
+    private long cursorWrites(SimulatedClient client) {
+        StoredSessions registry = new StoredSessions();
+        return kafka.sessions.stream()
+                .flatMap(record -> registry.apply(record).stream())
+                .filter(key -> key.client().equals(client.id) && key.part().equals(SessionKey.CURSOR))
+                .count();
+    }
+
+    @Test
     void shouldKeepASessionWhenAConnectionWithoutExpiryEndsBeforeItsConnack() {
         start(1);
         clients.clear();
@@ -397,6 +459,14 @@ class HandOverSimulationTest {
         SimulatedClient client = any(clients);
         int index = random.nextInt(edges.size());
         SimulatedEdge edge = edges.get(index);
+        // The last client stays offline for many rounds, so that sweeps write its cursor.
+        if (client.equals(clients.get(3)) && client.connection != null && chance(300)) {
+            client.connection.close();
+            client.leave();
+        }
+        if (client.equals(clients.get(3)) && !client.subscribed.isEmpty() && !chance(10)) {
+            return;
+        }
         // The first client reconnects often, and only to two of the edges.
         if (chance(client.equals(clients.get(0)) ? 60 : 700) || (client.connection == null && chance(200))) {
             client.connect(client.equals(clients.get(0)) ? edges.get(index % 2) : edge);

@@ -240,6 +240,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             return new Batch(log.first, log.first, List.of());
         }
         int next = (int) Math.min(log.records.size(), offset + 1 + random.nextInt(100));
+        log.recordsRead += next - offset;
         return new Batch(offset, next, List.copyOf(log.records.subList((int) offset, next)));
     }
 

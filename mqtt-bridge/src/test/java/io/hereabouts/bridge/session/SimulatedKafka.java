@@ -40,6 +40,7 @@ final class SimulatedKafka implements InstantSource {
     static final class Log {
         final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         long first;
+        long recordsRead;
     }
 
     final List<ConsumerRecord<byte[], byte[]>> sessions = new ArrayList<>();

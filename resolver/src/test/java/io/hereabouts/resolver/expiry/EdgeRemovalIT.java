@@ -337,8 +337,8 @@ class EdgeRemovalIT {
     /** Stores a session of the edge {@code owner}: a claim, whose id is the edge id, and a cursor. */
     private void store(String client, String owner, Map<String, Long> needs) throws Exception {
         ByteBuffer none = ByteBuffer.allocate(0);
-        StoredQueue queue =
-                new StoredQueue(owner, 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
+        StoredQueue queue = new StoredQueue(
+                owner, 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
         put(
                 new SessionKey(client, owner, SessionKey.CLAIM),
                 Framing.encode(new SessionClaim(owner, null, false, null)));

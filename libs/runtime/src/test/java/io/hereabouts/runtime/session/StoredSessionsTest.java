@@ -114,8 +114,8 @@ class StoredSessionsTest {
 
     @Test
     void shouldKeepTheCheckpointOfAnEdgeUntilItIsDeleted() {
-        EdgeCheckpoint checkpoint =
-                new EdgeCheckpoint("run", 1L, false, 2L, List.of(), 3L, 0, List.of(), List.of(), List.of());
+        EdgeCheckpoint checkpoint = new EdgeCheckpoint(
+                "run", 1L, false, 2L, List.of(), 2L, List.of(), 3L, 0, List.of(), List.of(), List.of());
         apply(SessionKey.checkpoint("e").bytes(), Framing.encode(checkpoint));
         assertThat(registry.checkpoints().values())
                 .extracting(StoredSessions.Checkpoint::value)
@@ -136,8 +136,8 @@ class StoredSessionsTest {
 
     private void cursor(String id, Map<String, Long> needs) {
         ByteBuffer none = ByteBuffer.allocate(0);
-        StoredQueue queue =
-                new StoredQueue("e", 0L, List.of(), true, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
+        StoredQueue queue = new StoredQueue(
+                "e", 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
         write(
                 id,
                 SessionKey.CURSOR,
