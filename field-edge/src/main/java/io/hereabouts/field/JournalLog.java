@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalLog implements DeliveryLog {
     static final TopicPartition NAME = new TopicPartition("journal", 0);
     private static final long BATCH_BYTES = 256L << 10;
+    private static final long LOOKUP_BYTES = 4 << 10;
 
     /**
      * The deliverable publications in a range of the journal.
@@ -98,7 +99,7 @@ final class JournalLog implements DeliveryLog {
             if (feeding || fed >= store.end()) {
                 return;
             }
-            Rows rows = rows(fed);
+            Rows rows = rows(fed, BATCH_BYTES);
             feeding = true;
             thread.afterSync(() -> loop.execute(() -> {
                 try {
@@ -187,8 +188,8 @@ final class JournalLog implements DeliveryLog {
                 Framing.encode(delivery));
     }
 
-    private Rows rows(long offset) {
-        List<JournalStore.Row> rows = store.read(offset, BATCH_BYTES);
+    private Rows rows(long offset, long maxBytes) {
+        List<JournalStore.Row> rows = store.read(offset, maxBytes);
         return new Rows(
                 rows.stream()
                         .flatMap(row -> ParsedRow.of(row, config.names()).stream())
@@ -205,9 +206,18 @@ final class JournalLog implements DeliveryLog {
 
     @Override
     public CompletableFuture<Batch> read(TopicPartition log, long offset) {
+        return read(offset, BATCH_BYTES);
+    }
+
+    @Override
+    public CompletableFuture<Batch> lookUp(RecordRef ref) {
+        return read(ref.offset(), LOOKUP_BYTES);
+    }
+
+    private CompletableFuture<Batch> read(long offset, long maxBytes) {
         CompletableFuture<Batch> batch = new CompletableFuture<>();
         thread.execute(() -> {
-            Rows rows = rows(offset);
+            Rows rows = rows(offset, maxBytes);
             thread.afterSync(() -> loop.execute(() -> batch.complete(new Batch(
                     offset,
                     rows.next,

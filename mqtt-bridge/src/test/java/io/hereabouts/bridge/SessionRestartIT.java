@@ -97,6 +97,32 @@ class SessionRestartIT {
     }
 
     @Test
+    void shouldLoadScatteredMessagesFromTheDeliveriesOfTwoEdges() {
+        int devices = 8;
+        int messages = 320;
+        List<Edge> edges = List.of(stack.edge("stops"), stack.edge("stays"));
+        for (int device = 0; device < devices; device++) {
+            MqttTestClient client = persistent(edges.get(device % 2), "device-" + device);
+            client.subscribe("cmd/" + device, QOS_1);
+            client.disconnect();
+        }
+        MqttTestClient publisher = stack.client(edges.get(1), "p");
+        for (int n = 0; n < messages; n++) {
+            publisher.publish("cmd/" + n % devices, QOS_1, String.valueOf(n));
+        }
+        edges.get(0).close();
+
+        for (int device : List.of(5, 2, 7, 0, 3, 6, 1, 4)) {
+            MqttTestClient again = resume(edges.get(1), "device-" + device);
+            List<String> expected = IntStream.iterate(device, n -> n < messages, n -> n + devices)
+                    .mapToObj(String::valueOf)
+                    .toList();
+            await().untilAsserted(() -> assertThat(again.payloads()).isEqualTo(expected));
+            again.disconnect();
+        }
+    }
+
+    @Test
     void shouldStoreAPayloadWithNoSessionThatWaitsForIt() {
         int clients = 8;
         byte[] incompressible = new byte[1_000_000];

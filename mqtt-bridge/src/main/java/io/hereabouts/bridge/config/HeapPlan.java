@@ -15,6 +15,7 @@ public enum HeapPlan {
     QUEUES(8),
     EVENT_STATE(12),
     SEND_WINDOWS(24),
+    CACHED_RECORDS(16),
     /** Packets that wait for their sockets. They are in direct memory, whose limit is the size of the heap. */
     UNWRITTEN_PACKETS(8);
 

@@ -14,6 +14,8 @@ import org.apache.kafka.common.TopicPartition;
  * stay incomplete.
  */
 public interface DeliveryLog {
+    /** The number of consecutive records that one {@linkplain #lookUp lookup} can be expected to return at most. */
+    int LOOKUP_RECORDS = 128;
 
     /**
      * Consecutive records of a log.
@@ -31,6 +33,13 @@ public interface DeliveryLog {
      * treated as empty.
      */
     CompletableFuture<Batch> read(TopicPartition log, long offset);
+
+    /**
+     * Reads like {@link #read} for a caller that needs only this record. The batch is short, and thousands of lookups may be under way at once.
+     */
+    default CompletableFuture<Batch> lookUp(RecordRef ref) {
+        return read(ref.log(), ref.offset());
+    }
 
     /**
      * Returns the cut of an edge's deliveries: an offset such that the deliveries of all publications from before this

@@ -16,23 +16,37 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the messages of queued copies from Kafka, given their {@link RecordRef}s. Each log is read in the order of its
- * offsets, and one read serves all requests for the records that it returns. Owned by the edge loop.
+ * Loads the messages of queued copies from Kafka, given their {@link RecordRef}s. One read serves all requests for the records that it returns.
+ *
+ * <p>Long backlogs share one sweep over each log, in the order of its offsets. The few messages of a waking device are scattered, so they are {@linkplain DeliveryLog#lookUp looked up} in parallel. Owned by the edge loop.
  */
 final class MessageLoader {
+
+    /** The memory of the largest load that is served by lookups; about 150 small messages. */
+    private static final long MAX_LOOKUP_BYTES = 64 << 10;
+
+    private static final long WHOLE_LOG = -1;
+
+    /**
+     * A part of a log in which only one read is under way at a time.
+     *
+     * @param number counts ranges of {@link DeliveryLog#LOOKUP_RECORDS} offsets; {@link #WHOLE_LOG} for the sweep
+     */
+    private record Range(TopicPartition log, long number) {}
 
     private record Request(RecordRef ref, CompletableFuture<Optional<Message>> result) {}
 
     private final DeliveryLog logs;
 
-    /** The unanswered requests, by log and offset. A log has an entry only while a read of that log is under way. */
-    private final Map<TopicPartition, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
+    /** The unanswered requests, by range and offset. A range has an entry only while a read is under way. */
+    private final Map<Range, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
 
     MessageLoader(DeliveryLog logs) {
         this.logs = logs;
@@ -44,13 +58,15 @@ final class MessageLoader {
      */
     List<CompletableFuture<Optional<Message>>> load(List<RecordRef> refs) {
         List<CompletableFuture<Optional<Message>>> results = new ArrayList<>(refs.size());
+        boolean isShort = refs.stream().mapToLong(RecordRef::loadedBytes).sum() <= MAX_LOOKUP_BYTES;
         for (RecordRef ref : refs) {
+            Range range = new Range(ref.log(), isShort ? ref.offset() / DeliveryLog.LOOKUP_RECORDS : WHOLE_LOG);
             Request request = new Request(ref, new CompletableFuture<>());
-            boolean idle = !wanted.containsKey(ref.log());
-            var requests = wanted.computeIfAbsent(ref.log(), log -> new TreeMap<>());
+            boolean idle = !wanted.containsKey(range);
+            var requests = wanted.computeIfAbsent(range, absent -> new TreeMap<>());
             requests.computeIfAbsent(ref.offset(), offset -> new ArrayList<>(1)).add(request);
             if (idle) {
-                read(ref.log(), requests, ref.offset());
+                read(range, requests, ref.offset());
             }
             results.add(request.result());
         }
@@ -72,17 +88,26 @@ final class MessageLoader {
                 }));
     }
 
-    private void read(TopicPartition log, NavigableMap<Long, List<Request>> requests, long offset) {
-        EdgeLoop.watch(logs.read(log, offset).thenAccept(batch -> {
+    private void read(Range range, NavigableMap<Long, List<Request>> requests, long offset) {
+        RecordRef first = Objects.requireNonNull(requests.get(offset)).get(0).ref();
+        var reading = range.number() == WHOLE_LOG ? logs.read(range.log(), offset) : logs.lookUp(first);
+        EdgeLoop.watch(reading.thenAccept(batch -> {
             Map<Long, ConsumerRecord<byte[], byte[]>> found = new HashMap<>();
             batch.records().forEach(record -> found.put(record.offset(), record));
             var answered = requests.subMap(offset, Math.max(offset + 1, batch.next()));
             List<List<Request>> ready = List.copyOf(answered.values());
             answered.clear();
+            // A lookup can return a cached record from before a log truncation. Requests that mean another record at
+            // the same offset therefore get a read of their own.
+            Predicate<Request> isOther = each -> each.ref().appendedAt() != first.appendedAt();
+            List<Request> others = ready.get(0).stream().filter(isOther).toList();
+            if (ready.get(0).removeIf(isOther)) {
+                requests.put(offset, new ArrayList<>(others));
+            }
             if (requests.isEmpty()) {
-                wanted.remove(log);
+                wanted.remove(range);
             } else {
-                read(log, requests, Objects.requireNonNullElse(requests.higherKey(offset), requests.firstKey()));
+                read(range, requests, Objects.requireNonNullElse(requests.higherKey(offset), requests.firstKey()));
             }
             ready.forEach(same -> answer(same, found.get(same.get(0).ref().offset())));
         }));

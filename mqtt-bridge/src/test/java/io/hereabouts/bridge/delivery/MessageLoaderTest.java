@@ -27,11 +27,11 @@ class MessageLoaderTest {
     @Test
     void shouldReadEachBatchOnceForAllWhoWait() {
         var first = loader.load(List.of(refs.get(500), refs.get(900), refs.get(3)));
-        var second = loader.load(List.of(refs.get(4), refs.get(500), refs.get(599)));
+        var second = loader.load(List.of(refs.get(4), refs.get(500), refs.get(510)));
 
         assertThat(log.answer()).isEqualTo(3);
         assertThat(ids(first)).containsExactly("m500", "m900", "m3");
-        assertThat(ids(second)).containsExactly("m4", "m500", "m599");
+        assertThat(ids(second)).containsExactly("m4", "m500", "m510");
     }
 
     @Test
@@ -50,6 +50,25 @@ class MessageLoaderTest {
         log.answer();
 
         assertThat(ids(loaded)).containsExactly("", "m10", "", "", "", "");
+    }
+
+    @Test
+    void shouldLookUpScatteredMessagesAtOnceWhileABacklogIsRead() {
+        var backlog = loader.load(refs);
+        var scattered = loader.load(List.of(refs.get(200), refs.get(550), refs.get(999)));
+
+        log.answerWaiting();
+
+        assertThat(ids(scattered)).containsExactly("m200", "m550", "m999");
+        assertThat(backlog).filteredOn(CompletableFuture::isDone).hasSize(100);
+    }
+
+    @Test
+    void shouldReadAgainForAnotherRecordAtTheSameOffset() {
+        var loaded = loader.load(List.of(new RecordRef(log.of(EDGE), 11, 77, 0, 0), refs.get(11)));
+
+        assertThat(log.answer()).isEqualTo(2);
+        assertThat(ids(loaded)).containsExactly("", "m11");
     }
 
     @Test
