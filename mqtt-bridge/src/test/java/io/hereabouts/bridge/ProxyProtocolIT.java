@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,12 +65,12 @@ class ProxyProtocolIT {
                 HaProxy ofOther = before(MqttListener.TCP, Header.PROXY_V2, "192.0.2.8")) {
             await().pollInterval(Duration.ofMillis(1))
                     .atMost(Duration.ofMinutes(1))
-                    .until(() -> login(ofAttacker.port(), "wrong") == RATE_EXCEEDED);
+                    .until(() -> login(ofAttacker.port(), "guess " + UUID.randomUUID()) == RATE_EXCEEDED);
 
             // Ten failures exceed what the rate limiter refills meanwhile, so they would be limited if both clients
             // counted as one address.
             for (int i = 0; i < 10; i++) {
-                assertThat(login(ofOther.port(), "wrong")).isEqualTo(BAD_PASSWORD);
+                assertThat(login(ofOther.port(), "guess " + UUID.randomUUID())).isEqualTo(BAD_PASSWORD);
             }
             assertThat(login(ofOther.port(), "secret")).isZero();
         }

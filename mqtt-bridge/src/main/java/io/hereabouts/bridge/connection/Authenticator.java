@@ -31,13 +31,6 @@ import javax.naming.ldap.Rdn;
 final class Authenticator {
 
     private static final long TIMEOUT_SECONDS = 10;
-    private static final Denied RATE_LIMITED = new Denied(
-            "many_failures",
-            ReasonCode.CONNECTION_RATE_EXCEEDED,
-            "too many CONNECTs with wrong credentials from this address, try again later",
-            "not checked");
-    private static final Denied BUSY = new Denied(
-            "busy", ReasonCode.SERVER_BUSY, "too many CONNECTs are being checked, try again later", "not checked");
     private static final Denied TOO_FAST = new Denied(
             "rate_limit",
             ReasonCode.QUOTA_EXCEEDED,
@@ -56,7 +49,7 @@ final class Authenticator {
     }
 
     /**
-     * Checks the credentials of a CONNECT on another thread. The future never fails: an overload or a timeout completes
+     * Checks the credentials of a CONNECT without blocking. The future never fails: an overload or a timeout completes
      * it with a denial.
      */
     CompletableFuture<AuthenticationResult> authenticate(ConnectPacket connect, Transport transport) {
@@ -65,13 +58,9 @@ final class Authenticator {
                 .filter(certificate -> access.userFromCertificate())
                 .map(Authenticator::commonName);
         var credentials = new Credentials(connect.client(), commonName, connect.userName(), connect.password());
-        CompletableFuture<AuthenticationResult> result = new CompletableFuture<>();
-        if (access.isRateLimited(transport.address())) {
-            result.complete(RATE_LIMITED);
-        } else if (!access.check(credentials, transport.address(), result::complete)) {
-            result.complete(BUSY);
-        }
-        return result.completeOnTimeout(BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS).thenCompose(this::awaitQuota);
+        return access.check(credentials, transport.address())
+                .completeOnTimeout(Denied.BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenCompose(this::awaitQuota);
     }
 
     /** Delays a user whose closed connections have exceeded its rate limit, or refuses it if the delay is too long. */

@@ -38,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -518,7 +519,7 @@ class AdministrationIT {
     private void failUntilLimited(int port, String request) {
         await().pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> status(port, request, "mallory") == 429);
+                .until(() -> status(port, request, "mallory", "guess " + UUID.randomUUID()) == 429);
     }
 
     /**
@@ -577,11 +578,15 @@ class AdministrationIT {
     }
 
     private int status(int port, String line, String user) throws Exception {
+        return status(port, line, user, "secret");
+    }
+
+    private int status(int port, String line, String user, String password) throws Exception {
         String[] parts = line.split(" ", 2);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
                 .method(parts[0], HttpRequest.BodyPublishers.noBody());
         if (!user.isEmpty()) {
-            request.header("Authorization", HttpAuthenticator.basic(user, "secret"));
+            request.header("Authorization", HttpAuthenticator.basic(user, password));
         }
         return http.send(request.build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();

@@ -2,7 +2,6 @@ package io.hereabouts.edgeapi.security;
 
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
-import com.google.common.net.InetAddresses;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Geofence;
@@ -12,16 +11,14 @@ import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,8 +39,7 @@ public final class AccessControl implements AutoCloseable {
 
     private final SecuritySettings settings;
     private final WatchedFile<Policy> file;
-    private final AuthenticationExecutor executor = new AuthenticationExecutor();
-    private final LoginRateLimiter failures = new LoginRateLimiter();
+    private final LoginChecks logins;
 
     /**
      * Runs the expiry of tokens and the check of their keys. It has two threads, so that tokens expire on time while
@@ -53,7 +49,6 @@ public final class AccessControl implements AutoCloseable {
             Executors.newScheduledThreadPool(2, DaemonThreads.named("hereabouts-access-timer"));
 
     private final InstantSource clock;
-    private final InstantSource monotonic;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
     private volatile Set<String> tokenKeys = Set.of();
@@ -66,8 +61,8 @@ public final class AccessControl implements AutoCloseable {
             Consumer<String> counter) {
         this.settings = settings;
         this.clock = clock;
-        this.monotonic = monotonic;
         this.file = watch(settings.file(), settings.reload(), descriptors, clock, counter);
+        this.logins = new LoginChecks(file::content, monotonic);
         file.onChange(this::notifyListeners);
         // The token keys are fetched now, because they are needed to authorize the wills of restored sessions.
         checkTokenKeys();
@@ -77,7 +72,7 @@ public final class AccessControl implements AutoCloseable {
     private static WatchedFile<Policy> watch(
             Path file, Duration reload, DescriptorParser descriptors, InstantSource clock, Consumer<String> counter) {
         Path directory = file.toAbsolutePath().getParent();
-        var format = new SecurityFile(descriptors, new TokenFile(directory == null ? Path.of("/") : directory, clock));
+        var format = new SecurityFile(descriptors, directory == null ? Path.of("/") : directory, clock);
         return new WatchedFile<>("security.file", file, reload, format, counter);
     }
 
@@ -129,33 +124,17 @@ public final class AccessControl implements AutoCloseable {
         return settings.userFromCertificate();
     }
 
-    /** Returns whether logins from this IP address are currently refused, because too many of them have failed. */
-    public boolean isRateLimited(String address) {
-        return failures.isLimited(networkOf(address), monotonic.millis());
-    }
-
     /**
-     * Checks credentials on another thread, and passes the result to the callback on that thread.
+     * Checks credentials without blocking. The future never fails, and can complete on any thread.
      *
      * @param address the client's IP address
-     * @return false if too many checks are pending; {@code callback} is not called then
      */
-    public boolean check(Credentials credentials, String address, Consumer<AuthenticationResult> callback) {
-        return executor.submit(networkOf(address), () -> {
-            AuthenticationResult outcome;
-            try {
-                outcome = Authentication.check(file.content(), credentials);
-            } catch (RuntimeException e) {
-                LOG.error("Failed to check the credentials of client {}", Audit.quoted(credentials.client()), e);
-                outcome = new AuthenticationResult.Denied(
-                        "bug", ReasonCode.UNSPECIFIED_ERROR, "internal error", e.toString());
-            }
-            if (outcome instanceof AuthenticationResult.Denied denied
-                    && denied.code() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
-                countFailure(address);
-            }
-            callback.accept(outcome);
-        });
+    public CompletableFuture<AuthenticationResult> check(Credentials credentials, String address) {
+        return check(credentials, address, /* mayBeGuess= */ true);
+    }
+
+    CompletableFuture<AuthenticationResult> check(Credentials credentials, String address, boolean mayBeGuess) {
+        return logins.check(credentials, address, mayBeGuess);
     }
 
     /**
@@ -256,26 +235,9 @@ public final class AccessControl implements AutoCloseable {
         return file.content().tokens().isPresent();
     }
 
-    /** Checks a token on the calling thread, so that the check does not queue behind slow password checks. */
+    /** Checks a token on the calling thread, so that the check does not queue behind forged tokens. */
     AuthenticationResult checkNow(Credentials token) {
         return Authentication.check(file.content(), token);
-    }
-
-    long monotonicMillis() {
-        return monotonic.millis();
-    }
-
-    void countFailure(String address) {
-        failures.failed(networkOf(address), monotonic.millis());
-    }
-
-    /** Returns the key under which logins are limited. In IPv6, one host can use all addresses of a /64 network. */
-    private static String networkOf(String address) {
-        // Jetty writes brackets, and a link-local address has a zone.
-        String literal = address.replaceAll("[\\[\\]]|%.*", "");
-        return InetAddresses.isInetAddress(literal) && InetAddresses.forString(literal) instanceof Inet6Address ipv6
-                ? HexFormat.of().formatHex(ipv6.getAddress(), 0, Long.BYTES)
-                : address;
     }
 
     /** Returns whether a client id is reserved for its user while the session lasts ({@code takeover: same-user}). */
@@ -308,6 +270,6 @@ public final class AccessControl implements AutoCloseable {
     public void close() {
         file.close();
         timer.shutdownNow();
-        executor.close();
+        logins.close();
     }
 }

@@ -2,17 +2,17 @@ package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.edgeapi.security.AuthenticationResult.Admitted;
 import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
-import io.hereabouts.edgeapi.security.Policy.User;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Authenticates a client. A certificate takes precedence over a token, and a token over a password. Refusing an unknown
- * user takes as long as refusing a wrong password, so that the time does not reveal which users exist. Stateless.
+ * Authenticates a client. A certificate takes precedence over a token, and a token over a password. Stateless.
  */
 final class Authentication {
 
@@ -20,6 +20,12 @@ final class Authentication {
 
     /** Checks credentials. Hashing a password is slow on purpose, so do not call this method on an event loop. */
     static AuthenticationResult check(Policy policy, Credentials credentials) {
+        return check(policy, credentials, PasswordHash::matches);
+    }
+
+    /** Checks credentials, and uses {@code matcher} to compare a password with its hash. */
+    static AuthenticationResult check(
+            Policy policy, Credentials credentials, BiPredicate<PasswordHash, byte[]> matcher) {
         if (credentials.certificate().isPresent()) {
             return byCertificate(policy, credentials, credentials.certificate().get());
         }
@@ -29,10 +35,21 @@ final class Authentication {
                     : badCredentials("no password");
         }
         byte[] password = credentials.password().get();
-        String text = new String(password, StandardCharsets.UTF_8);
-        return policy.tokens().isPresent() && TokenRules.isToken(text)
-                ? byToken(policy, policy.tokens().get(), credentials, text)
-                : byPassword(policy, credentials, password);
+        return hasToken(policy, credentials)
+                ? byToken(
+                        policy,
+                        policy.tokens().orElseThrow(),
+                        credentials,
+                        new String(password, StandardCharsets.UTF_8))
+                : byPassword(policy, credentials, hash -> matcher.test(hash, password));
+    }
+
+    static boolean hasToken(Policy policy, Credentials credentials) {
+        return policy.tokens().isPresent()
+                && credentials
+                        .password()
+                        .filter(password -> TokenRules.isToken(new String(password, StandardCharsets.UTF_8)))
+                        .isPresent();
     }
 
     /**
@@ -85,17 +102,15 @@ final class Authentication {
         }
     }
 
-    private static AuthenticationResult byPassword(Policy policy, Credentials credentials, byte[] password) {
+    private static AuthenticationResult byPassword(
+            Policy policy, Credentials credentials, Predicate<PasswordHash> matches) {
         String name = credentials.user().orElse("");
-        User user = policy.users().get(name);
-        Optional<PasswordHash> hash = user == null ? Optional.empty() : user.password();
-        Optional<PasswordHash> checked = hash.or(() -> policy.users().values().stream()
-                .flatMap(other -> other.password().stream())
-                .findFirst());
-        boolean matches = checked.map(h -> h.matches(password)).orElse(false);
-        if (hash.isEmpty() || !matches) {
-            return badCredentials(
-                    user == null ? "no such user" : hash.isEmpty() ? "has no password" : "wrong password");
+        Optional<PasswordHash> hash = policy.password(name);
+        if (hash.isEmpty()) {
+            return badCredentials(policy.users().containsKey(name) ? "has no password" : "no such user");
+        }
+        if (!matches.test(hash.get())) {
+            return badCredentials("wrong password");
         }
         return admitted(
                 policy,
@@ -132,8 +147,7 @@ final class Authentication {
         return !(admission.proof() instanceof Admission.ByPassword password)
                 || admission
                         .user()
-                        .map(policy.users()::get)
-                        .flatMap(User::password)
+                        .flatMap(policy::password)
                         .filter(hash -> hash.fingerprint().equals(password.fingerprint()))
                         .isPresent();
     }

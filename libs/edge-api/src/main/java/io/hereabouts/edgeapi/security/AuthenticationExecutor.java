@@ -21,6 +21,13 @@ final class AuthenticationExecutor implements AutoCloseable {
 
     private static final int QUEUE_CAPACITY = 512;
 
+    private record Task(Runnable check, boolean isLowPriority) implements Runnable {
+        @Override
+        public void run() {
+            check.run();
+        }
+    }
+
     private final Map<String, Integer> inFlight = new HashMap<>();
     private final ThreadPoolExecutor threads;
 
@@ -39,24 +46,31 @@ final class AuthenticationExecutor implements AutoCloseable {
         return new LinkedBlockingDeque<>(QUEUE_CAPACITY) {
             @Override
             public boolean offer(Runnable check) {
-                return offerFirst(check);
+                return ((Task) check).isLowPriority()
+                        ? size() < QUEUE_CAPACITY / 2 && offerLast(check)
+                        : offerFirst(check);
             }
         };
     }
 
-    /** Runs a check on another thread. Returns false if the queue, or the address's share of it, is full. */
-    boolean submit(String address, Runnable check) {
-        if (!tryAcquireSlot(address)) {
+    /**
+     * Runs a check on another thread. Returns false if the queue, or the address's share of it, is full.
+     *
+     * @param isLowPriority whether the check runs after all others, and may use only half of the queue and of the share
+     */
+    boolean submit(String address, boolean isLowPriority, Runnable check) {
+        if (!tryAcquireSlot(address, isLowPriority ? MAX_PER_ADDRESS / 2 : MAX_PER_ADDRESS)) {
             return false;
         }
+        Runnable releasing = () -> {
+            try {
+                check.run();
+            } finally {
+                releaseSlot(address);
+            }
+        };
         try {
-            threads.execute(() -> {
-                try {
-                    check.run();
-                } finally {
-                    releaseSlot(address);
-                }
-            });
+            threads.execute(new Task(releasing, isLowPriority));
             return true;
         } catch (RejectedExecutionException e) {
             releaseSlot(address);
@@ -64,10 +78,10 @@ final class AuthenticationExecutor implements AutoCloseable {
         }
     }
 
-    private boolean tryAcquireSlot(String address) {
+    private boolean tryAcquireSlot(String address, int limit) {
         synchronized (inFlight) {
             int now = inFlight.getOrDefault(address, 0);
-            if (now >= MAX_PER_ADDRESS) {
+            if (now >= limit) {
                 return false;
             }
             inFlight.put(address, now + 1);

@@ -15,5 +15,10 @@ public sealed interface AuthenticationResult permits AuthenticationResult.Admitt
      * @param text the reason string for the client, which does not reveal whether the user exists
      * @param detail the explanation for the audit log
      */
-    record Denied(String reason, ReasonCode code, String text, String detail) implements AuthenticationResult {}
+    record Denied(String reason, ReasonCode code, String text, String detail) implements AuthenticationResult {
+
+        /** The result if too many checks are pending, or if a check has timed out. */
+        public static final Denied BUSY =
+                new Denied("busy", ReasonCode.SERVER_BUSY, "too many logins, try again later", "not checked");
+    }
 }

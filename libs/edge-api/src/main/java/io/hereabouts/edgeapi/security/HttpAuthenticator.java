@@ -7,7 +7,6 @@ import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
-import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -18,18 +17,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates HTTP requests by the current security file, with the same users, tokens and rate limit as MQTT logins.
- * Hashing a password is slow, so each password is hashed only once. It is then recognized by a salted digest, until the
- * user's password changes in the file.
- *
- * <p>Credentials that have been verified stay usable while their IP address is rate-limited, because all users behind a
- * proxy have the same address. A separate rate limit for each user then keeps that address from guessing a verified
- * password. Thread-safe.
+ * Thread-safe.
  */
 public final class HttpAuthenticator {
 
@@ -85,16 +78,11 @@ public final class HttpAuthenticator {
         }
     }
 
-    private record Verified(String digest, Admission admission) {}
-
     private final Optional<AccessControl> access;
     private final Audit audit;
     private final String salt = UUID.randomUUID().toString();
-    private final Cache<String, Verified> passwordsByUser =
-            Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
     private final Cache<String, Boolean> tokenDigests =
             Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
-    private final LoginRateLimiter guessesByUser = new LoginRateLimiter();
 
     /** Limits how many threads of the HTTP server wait for a check of credentials, with a share for each IP address. */
     private final Shares checks = new Shares("logins", 64, Duration.ZERO);
@@ -175,17 +163,12 @@ public final class HttpAuthenticator {
             // expired or the issuer may have removed its key.
             return caller(file, admission(file.checkNow(credentials), credentials, address));
         }
-        boolean isLimited = mayBeGuess && file.isRateLimited(address);
-        Optional<Admission> known = verifiedPassword(
-                        credentials.user().orElse(""), digest, isLimited, file.monotonicMillis())
-                .filter(admission -> file.reauthorize(admission).isPresent());
-        if (known.isPresent()) {
-            return caller(file, known.get());
+        CompletableFuture<AuthenticationResult> result = file.check(credentials, address, mayBeGuess);
+        Admission admission = admission(result.isDone() ? result.join() : await(result, address), credentials, address);
+        if (admission.proof() instanceof Admission.ByToken) {
+            tokenDigests.put(digest, true);
         }
-        if (isLimited) {
-            throw new HttpStatusException(429, "too many failed logins from this address, try again later");
-        }
-        return caller(file, admission(check(file, credentials, address), credentials, address));
+        return caller(file, admission);
     }
 
     /**
@@ -209,53 +192,12 @@ public final class HttpAuthenticator {
         return tokenDigests.getIfPresent(digest) != null;
     }
 
-    private synchronized Optional<Admission> verifiedPassword(
-            String user, String digest, boolean isAddressLimited, long now) {
-        Verified verified = passwordsByUser.getIfPresent(user);
-        if (verified == null || (isAddressLimited && guessesByUser.isLimited(user, now))) {
-            return Optional.empty();
-        }
-        if (verified.digest().equals(digest)) {
-            return Optional.of(verified.admission());
-        }
-        if (isAddressLimited) {
-            guessesByUser.failed(user, now);
-        }
-        return Optional.empty();
-    }
-
-    private void remember(String digest, Admission admission) {
-        if (admission.proof() instanceof Admission.ByPassword) {
-            passwordsByUser.put(admission.user().orElseThrow(), new Verified(digest, admission));
-        } else if (admission.proof() instanceof Admission.ByToken) {
-            tokenDigests.put(digest, true);
-        }
-    }
-
-    private AuthenticationResult check(AccessControl file, Credentials credentials, String address) {
-        var busy = new Denied("busy", ReasonCode.SERVER_UNAVAILABLE, "too many logins, try again later", "");
-        var outcome = new CompletableFuture<AuthenticationResult>();
-        Consumer<AuthenticationResult> checked = answer -> {
-            // A result is cached even if it arrives after the timeout, so that the next request succeeds. Otherwise an
-            // operator could never log in to an overloaded machine.
-            if (answer instanceof Admitted admitted) {
-                remember(digest(credentials), admitted.admission());
-            }
-            outcome.complete(answer);
-        };
+    private AuthenticationResult await(CompletableFuture<AuthenticationResult> result, String address) {
         try {
-            return checks.call(address, () -> {
-                if (!file.check(credentials, address, checked)) {
-                    throw new HttpStatusException(503, busy.text());
-                }
-                return outcome.completeOnTimeout(busy, TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join();
-            });
-        } catch (HttpStatusException notChecked) {
-            // The request counts as a failed guess, because its password has already been compared with the cached
-            // password of the user.
-            file.countFailure(address);
-            return busy;
+            return checks.call(address, () -> result.completeOnTimeout(Denied.BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .join());
+        } catch (HttpStatusException tooManyWaiting) {
+            return Denied.BUSY;
         }
     }
 
@@ -265,6 +207,7 @@ public final class HttpAuthenticator {
             throw switch (denied.code()) {
                 case BAD_USER_NAME_OR_PASSWORD -> new HttpStatusException(401, "wrong user name, password or token");
                 case NOT_AUTHORIZED -> new HttpStatusException(403, "the user has no role");
+                case CONNECTION_RATE_EXCEEDED -> new HttpStatusException(429, denied.text());
                 default -> new HttpStatusException(503, denied.text());
             };
         }

@@ -1,39 +1,42 @@
 package io.hereabouts.edgeapi.security;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Rate-limits failed logins by address. An address may fail {@value #BURST} times in a burst, and {@value
- * #REFILL_PER_SECOND} times per second after that. Remembers the last {@value #MAX_ADDRESSES} addresses. Time is an
- * argument in milliseconds. Thread-safe.
+ * Rate-limits failed logins by a key, such as an address. A key may fail a number of times in a burst, and once in each
+ * interval after that. Remembers the last {@value #MAX_KEYS} keys. Time is an argument in milliseconds. Thread-safe.
  */
 final class LoginRateLimiter {
 
-    static final int BURST = 50;
-    static final int REFILL_PER_SECOND = 5;
-    static final int MAX_ADDRESSES = 10_000;
+    static final int MAX_KEYS = 10_000;
 
-    private record Bucket(double used, long at) {}
+    private final int burst;
+    private final long intervalMillis;
 
-    private final Map<String, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true) {
+    /** The time at which each key has its whole burst again. */
+    private final Map<String, Long> refilledAt = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Bucket> eldest) {
-            return size() > MAX_ADDRESSES;
+        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+            return size() > MAX_KEYS;
         }
     };
 
-    /** Returns whether so many logins from the address have failed that further attempts must be refused. */
-    public synchronized boolean isLimited(String address, long now) {
-        return used(address, now) > BURST - 1;
+    LoginRateLimiter(int burst, Duration interval) {
+        this.burst = burst;
+        this.intervalMillis = interval.toMillis();
     }
 
-    public synchronized void failed(String address, long now) {
-        buckets.put(address, new Bucket(used(address, now) + 1, now));
+    synchronized boolean isLimited(String key, long now) {
+        return millisUntilRefilled(key, now) > (burst - 1) * intervalMillis;
     }
 
-    private double used(String address, long now) {
-        Bucket bucket = buckets.get(address);
-        return bucket == null ? 0 : Math.max(0, bucket.used() - (now - bucket.at()) / 1_000.0 * REFILL_PER_SECOND);
+    synchronized void failed(String key, long now) {
+        refilledAt.put(key, now + Math.min(millisUntilRefilled(key, now) + intervalMillis, burst * intervalMillis));
+    }
+
+    private long millisUntilRefilled(String key, long now) {
+        return Math.max(0, refilledAt.getOrDefault(key, now) - now);
     }
 }

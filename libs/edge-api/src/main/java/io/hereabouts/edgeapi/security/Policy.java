@@ -6,6 +6,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * The contents of the security file. Immutable.
  *
- * @param users the users, by name
+ * @param users the entries under {@code users}, by name
  * @param certificateRoles the roles of clients whose certificate names none of the {@code users}; empty if such clients
  *     are refused
  * @param anonymousRoles the roles of clients without credentials; empty if such clients are refused
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  */
 record Policy(
         Map<String, User> users,
+        List<PasswordFiles.Entry> passwordFiles,
         Optional<Set<String>> certificateRoles,
         Optional<Set<String>> anonymousRoles,
         Optional<TokenRules> tokens,
@@ -45,7 +47,26 @@ record Policy(
 
     Policy {
         users = Map.copyOf(users);
+        passwordFiles = List.copyOf(passwordFiles);
         roles = Map.copyOf(roles);
+    }
+
+    /** Returns the hash of a user's password, from {@code users} or from a password file. */
+    Optional<PasswordHash> password(String name) {
+        User user = users.get(name);
+        return user != null
+                ? user.password()
+                : passwordFiles.stream()
+                        .flatMap(file -> file.version().passwords().hashOf(name).stream())
+                        .findFirst();
+    }
+
+    private Optional<Set<String>> rolesInPasswordFile(String name) {
+        // A user who has moved from a file that is now empty to another file gets the roles of that other file.
+        return passwordFiles.stream()
+                .filter(file -> file.version().users().has(name))
+                .max(Comparator.comparing(file -> file.version().passwords().has(name)))
+                .map(PasswordFiles.Entry::roles);
     }
 
     /** Builds the ACL of a client with these roles. An undefined role grants nothing. */
@@ -75,7 +96,9 @@ record Policy(
             return tokens.map(rules -> rules.roles(admission.roles()));
         }
         Optional<Set<String>> ofUser = admission.user().map(users::get).map(User::roles);
-        return proof instanceof Admission.ByCertificate ? ofUser.or(() -> certificateRoles) : ofUser;
+        return proof instanceof Admission.ByCertificate
+                ? ofUser.or(() -> certificateRoles)
+                : ofUser.or(() -> admission.user().flatMap(this::rolesInPasswordFile));
     }
 
     private Stream<Role> rolesOf(Admission admission) {

@@ -12,8 +12,10 @@ import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,15 +23,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses the security file, which is YAML or JSON. All problems are reported together. Immutable. */
+/** Parses the security file, which is YAML or JSON. All problems are reported together. Not thread-safe. */
 final class SecurityFile implements WatchedFile.Format<Policy> {
 
     private final DescriptorParser descriptors;
     private final TokenFile tokens;
+    private final PasswordFiles passwordFiles;
 
-    SecurityFile(DescriptorParser descriptors, TokenFile tokens) {
+    SecurityFile(DescriptorParser descriptors, Path directory, InstantSource clock) {
         this.descriptors = descriptors;
-        this.tokens = tokens;
+        this.tokens = new TokenFile(directory, clock);
+        this.passwordFiles = new PasswordFiles(directory);
+    }
+
+    @Override
+    public boolean isOutdated(Policy policy) throws IOException {
+        for (PasswordFiles.Entry file : policy.passwordFiles()) {
+            if (file.hasChanged()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -60,6 +74,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         file.objectsByName("roles").forEach((name, written) -> roles.put(name, role(written, named)));
         Map<String, User> users = new LinkedHashMap<>();
         file.objectsByName("users").forEach((name, written) -> users.put(name, user(written, roles.keySet())));
+        List<PasswordFiles.Entry> passwords = passwordFiles.read(file, roles.keySet(), users.keySet());
         Optional<Set<String>> certificates =
                 file.object("certificates").map(written -> onlyRoles(written, roles.keySet()));
         Optional<Set<String>> anonymous = file.object("anonymous").map(written -> onlyRoles(written, roles.keySet()));
@@ -69,7 +84,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         Optional<TokenRules> rules = file.object("jwt").flatMap(written -> tokens.read(written, roles.keySet()));
         file.refuseUnknownKeys();
-        return new Policy(users, certificates, anonymous, rules, takeover.equals("same-user"), roles);
+        return new Policy(users, passwords, certificates, anonymous, rules, takeover.equals("same-user"), roles);
     }
 
     private static User user(StrictObject written, Set<String> roles) {

@@ -48,28 +48,8 @@ class AccessControlTest {
     private static AuthenticationResult outcome(AccessControl access, Tokens issuer) {
         byte[] token =
                 issuer.token("carol", Instant.now().plusSeconds(60), "driver").getBytes(StandardCharsets.UTF_8);
-        CompletableFuture<AuthenticationResult> outcome = new CompletableFuture<>();
-        access.check(
-                new Credentials("c", Optional.empty(), Optional.empty(), Optional.of(token)), "a", outcome::complete);
-        return outcome.join();
-    }
-
-    @Test
-    void shouldLimitFailedLoginsByIpv6Network() throws IOException {
-        try (AccessControl access = AccessControl.open(
-                new SecuritySettings(write("keys", new Tokens()), Duration.ofHours(1), false),
-                new DescriptorParser(DescriptorLimits.DEFAULT),
-                () -> Instant.EPOCH,
-                reload -> {})) {
-            for (int i = 0; i < LoginRateLimiter.BURST; i++) {
-                access.countFailure("2001:db8:0:1:" + i + "::1");
-                access.countFailure("192.0.2." + i);
-            }
-
-            assertThat(access.isRateLimited("[2001:db8:0:1:0:0:0:ffff]")).isTrue();
-            assertThat(access.isRateLimited("2001:db8:0:2::1")).isFalse();
-            assertThat(access.isRateLimited("192.0.2.1")).isFalse();
-        }
+        return access.check(new Credentials("c", Optional.empty(), Optional.empty(), Optional.of(token)), "a")
+                .join();
     }
 
     @Test

@@ -59,7 +59,7 @@ class AclTest {
     private static String digest(String file, String client, Optional<String> user, String... roles) {
         DescriptorParser descriptors = new DescriptorParser(DescriptorLimits.DEFAULT);
         try {
-            return new SecurityFile(descriptors, new TokenFile(Path.of("/nowhere"), Clock.systemUTC()))
+            return new SecurityFile(descriptors, Path.of("/nowhere"), Clock.systemUTC())
                     .parse(file)
                     .acl(new Identity(client, user), Set.of(roles))
                     .digest(user);

@@ -61,8 +61,7 @@ class AuthenticationTest {
 
     private Policy parse(String text) throws Exception {
         InstantSource clock = InstantSource.fixed(NOW);
-        return new SecurityFile(new DescriptorParser(DescriptorLimits.DEFAULT), new TokenFile(folder, clock))
-                .parse(text);
+        return new SecurityFile(new DescriptorParser(DescriptorLimits.DEFAULT), folder, clock).parse(text);
     }
 
     private AuthenticationResult password(String user, String password) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,13 +33,13 @@ class BoundsTest {
                 done.incrementAndGet();
             };
             for (int i = 0; i < AuthenticationExecutor.MAX_PER_ADDRESS; i++) {
-                assertThat(checks.submit("flood", check)).isTrue();
+                assertThat(checks.submit("flood", false, check)).isTrue();
             }
-            assertThat(checks.submit("flood", check)).isFalse();
-            assertThat(checks.submit("other", check)).isTrue();
+            assertThat(checks.submit("flood", false, check)).isFalse();
+            assertThat(checks.submit("other", false, check)).isTrue();
             held.countDown();
             await().until(() -> done.get() == AuthenticationExecutor.MAX_PER_ADDRESS + 1);
-            await().until(() -> checks.submit("flood", () -> {}));
+            await().until(() -> checks.submit("flood", false, () -> {}));
         }
     }
 
@@ -53,7 +54,7 @@ class BoundsTest {
         List<Integer> order = new CopyOnWriteArrayList<>();
         try (AuthenticationExecutor checks = new AuthenticationExecutor()) {
             for (int i = 0; i < threads; i++) {
-                checks.submit("busy" + i, () -> {
+                checks.submit("busy" + i, false, () -> {
                     try {
                         held.await();
                     } catch (InterruptedException e) {
@@ -64,28 +65,31 @@ class BoundsTest {
             int waiting = 10 * threads;
             for (int i = 0; i < waiting; i++) {
                 int number = i;
-                assertThat(checks.submit("waits" + i, () -> order.add(number))).isTrue();
+                assertThat(checks.submit("waits" + i, false, () -> order.add(number)))
+                        .isTrue();
             }
+            for (int i = 0; i < 1_000; i++) {
+                checks.submit("has failed" + i, true, () -> order.add(-1));
+            }
+            assertThat(checks.submit("late", false, () -> {})).isTrue();
             held.countDown();
-            await().until(() -> order.size() == waiting);
+            await().until(() -> order.size() >= waiting);
             assertThat(order.get(0)).isGreaterThanOrEqualTo(waiting - threads);
         }
     }
 
     @Test
     void shouldForgiveFailuresWithTime() {
-        LoginRateLimiter failures = new LoginRateLimiter();
-        for (int i = 0; i < LoginRateLimiter.BURST; i++) {
+        LoginRateLimiter failures = new LoginRateLimiter(50, Duration.ofMillis(200));
+        for (int i = 0; i < 50; i++) {
             assertThat(failures.isLimited("a", 0)).isFalse();
             failures.failed("a", 0);
         }
         assertThat(failures.isLimited("a", 0)).isTrue();
         assertThat(failures.isLimited("b", 0)).isFalse();
-        assertThat(failures.isLimited("a", 1_000 / LoginRateLimiter.REFILL_PER_SECOND - 1))
-                .isTrue();
-        assertThat(failures.isLimited("a", 1_000 / LoginRateLimiter.REFILL_PER_SECOND))
-                .isFalse();
-        for (int i = 0; i < LoginRateLimiter.MAX_ADDRESSES; i++) {
+        assertThat(failures.isLimited("a", 200 - 1)).isTrue();
+        assertThat(failures.isLimited("a", 200)).isFalse();
+        for (int i = 0; i < LoginRateLimiter.MAX_KEYS; i++) {
             failures.failed("x" + i, 0);
         }
         assertThat(failures.isLimited("a", 0)).as("remembers the last only").isFalse();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests HTTP authentication from a rate-limited address. Before each test, Ann and Carol log in, and then another
- * user's failed logins from the same address trigger the limit.
+ * Tests HTTP authentication from a rate-limited address. Before each test, the failed logins of Mallory
+ * trigger the limit.
  */
 class HttpAuthenticatorTest {
 
@@ -55,8 +55,6 @@ class HttpAuthenticatorTest {
                 () -> monotonic,
                 reload -> {});
         authenticator = new HttpAuthenticator(Optional.of(access), new Audit(() -> now));
-        assertThat(status(ANN)).isEqualTo(200);
-        assertThat(status(carol)).isEqualTo(200);
         guess("mallory", 401);
         guess("mallory", 429);
     }
@@ -67,7 +65,7 @@ class HttpAuthenticatorTest {
     }
 
     @Test
-    void shouldAdmitVerifiedCredentialsUntilTheyExpire() {
+    void shouldAdmitOtherCredentialsUntilTheyExpire() {
         assertThat(status(ANN)).isEqualTo(200);
         assertThat(status(carol)).isEqualTo(200);
 
@@ -78,17 +76,16 @@ class HttpAuthenticatorTest {
 
     @Test
     void shouldNeitherBeginNorEndALockOutWhenTheWallClockIsStepped() {
-        access.countFailure("home");
-
         now = now.minusSeconds(3_600);
-        assertThat(access.isRateLimited("home")).isFalse();
+        assertThat(status(ANN)).isEqualTo(200);
 
         now = now.plusSeconds(7_200);
-        assertThat(access.isRateLimited("proxy")).isTrue();
+        guess("mallory", 429);
     }
 
     @Test
     void shouldLimitGuessesAtAVerifiedPasswordButKeepItsLogin() {
+        assertThat(status(basic("ann", "wrong"))).isEqualTo(401);
         guess("ann", 429);
 
         assertThat(status(ANN)).isEqualTo(429);
@@ -97,7 +94,7 @@ class HttpAuthenticatorTest {
     }
 
     private void guess(String user, int expectedStatus) {
-        for (int i = 0; i < LoginRateLimiter.BURST; i++) {
+        for (int i = 0; i < LoginChecks.FAILURES_PER_ADDRESS; i++) {
             assertThat(status(basic(user, "guess" + i))).isEqualTo(expectedStatus);
         }
     }

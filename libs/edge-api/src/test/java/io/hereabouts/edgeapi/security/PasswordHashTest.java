@@ -17,12 +17,18 @@ class PasswordHashTest {
 
     /**
      * The hashes come from other programs: OpenBSD's test vectors in jBCrypt, and the reference implementation of
-     * Argon2.
+     * Argon2. The hashes with the 64-byte salts of Mosquitto 2.1 come from its libraries, libargon2 and OpenSSL.
      */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
+                "abc | $argon2id$v=19$m=47104,t=1,p=1$oQdEcjsLEDAKcem49e2QYF1Xy0mQ9dHXE2aT54E+bsZ"
+                        + "4z2oskEZvxFelqAkqp75vIBMS8Ejf6SntOUD89sCvnQ$/0mX2FAnACghy7k7YhGLJN7vkHrcYRZiNOzc"
+                        + "IZjL8tcQHTvxK3SaMYs5vy9P2l0eMUf8Q5Ro1uEILWhXsJmKJA",
+                "abc | $7$1001$oQdEcjsLEDAKcem49e2QYF1Xy0mQ9dHXE2aT54E+bsZ4z2oskEZvxFelqAkqp75vIB"
+                        + "MS8Ejf6SntOUD89sCvnQ==$SRtHzNDlQ2MtpOZjr4V6LA88Fqk9ElXzYEMctRhQsXXm5QlVwCccgwm67"
+                        + "RAD+KdmF4zyMQbzWUlxo9nKCbnUYw==",
                 "abc | $2a$06$If6bvum7DFjUnE9p2uDeDu0YHzrHM6tf.iqN8.yx.jNN1ILEf7h0i",
                 "abc | $2y$06$If6bvum7DFjUnE9p2uDeDu0YHzrHM6tf.iqN8.yx.jNN1ILEf7h0i",
                 "password | $argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4",
@@ -31,6 +37,7 @@ class PasswordHashTest {
     void shouldReadWhatOthersMade(String password, String hash) {
         assertThat(PasswordHash.parse(hash).matches(utf8(password))).isTrue();
         assertThat(PasswordHash.parse(hash).matches(utf8(password + "x"))).isFalse();
+        assertThat(PasswordHash.parse(hash).matches(utf8(password + "\0"))).isFalse();
     }
 
     @Test

@@ -52,7 +52,7 @@ class SecurityFileTest {
             """;
 
     private static Policy parse(String text) throws InvalidDocumentException {
-        return new SecurityFile(DESCRIPTORS, new TokenFile(Path.of("/nowhere"), Clock.systemUTC())).parse(text);
+        return new SecurityFile(DESCRIPTORS, Path.of("/nowhere"), Clock.systemUTC()).parse(text);
     }
 
     private static Acl acl(String role, String client, String user) throws Exception {
@@ -197,7 +197,7 @@ class SecurityFileTest {
         assertThatThrownBy(() -> parse(bad))
                 .isInstanceOf(InvalidDocumentException.class)
                 .hasMessageContainingAll(
-                        "users.alice.password: is not a bcrypt or Argon2id hash",
+                        "users.alice.password: is not a hash of Argon2id, bcrypt or mosquitto_passwd",
                         "users.alice.roles: has 'pilot', which is not a role of this file",
                         "users.alice.rolls: unknown key",
                         "users.bob.roles: is missing",

@@ -34,6 +34,11 @@ public final class WatchedFile<T> implements AutoCloseable {
         default Optional<Path> included(T content) {
             return Optional.empty();
         }
+
+        /** Returns whether the file must be parsed again because of a change that only the format can detect. */
+        default boolean isOutdated(T content) throws IOException {
+            return false;
+        }
     }
 
     private final String setting;
@@ -94,7 +99,9 @@ public final class WatchedFile<T> implements AutoCloseable {
             byte[] file = Files.readAllBytes(path);
             // The included file is read only if the main file is unchanged, because a changed one may no longer include
             // it.
-            if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
+            if (Arrays.equals(file, seen)
+                    && Arrays.equals(included(content), seenIncluded)
+                    && !format.isOutdated(content)) {
                 lastProblem = "";
                 return;
             }
