@@ -15,9 +15,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -362,6 +364,39 @@ class HereaboutsTest {
                     .as(command.getCommandSpec().qualifiedName())
                     .containsKey("--help");
             commands.addAll(command.getSubcommands().values());
+        }
+    }
+
+    @Test
+    void shouldGenerateSecretsAndReplaceThemOnlyOnRequest(@TempDir Path parent) throws Exception {
+        Path file = parent.resolve("devices.passwd");
+        assertThat(runWithInput("car\nbus\n", "password", "--generate=" + file)).isZero();
+        assertThat(out.toString()).matches("car:[0-9a-f]{32}\nbus:[0-9a-f]{32}\n");
+        List<String> first = Files.readAllLines(file);
+        String[] fields = first.get(0).split("\\$", -1);
+        MessageDigest sha512 = MessageDigest.getInstance("SHA-512");
+        sha512.update(out.toString().substring(4, 36).getBytes(StandardCharsets.UTF_8));
+        assertThat(sha512.digest(Base64.getDecoder().decode(fields[2])))
+                .asBase64Encoded()
+                .isEqualTo(fields[3]);
+
+        for (String invalid : List.of("van\nbus", "van\nvan", "a:b", "")) {
+            assertThat(runWithInput(invalid, "password", "--generate=" + file)).isEqualTo(2);
+            assertThat(Files.readAllLines(file)).isEqualTo(first);
+        }
+
+        assertThat(runWithInput("van\nbus", "password", "--generate=" + file, "--replace"))
+                .isZero();
+        assertThat(Files.readAllLines(file)).hasSize(3).contains(first.get(0)).doesNotContain(first.get(1));
+    }
+
+    private int runWithInput(String input, String... arguments) {
+        InputStream before = System.in;
+        try {
+            System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+            return run(arguments);
+        } finally {
+            System.setIn(before);
         }
     }
 
