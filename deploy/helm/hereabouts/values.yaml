@@ -28,6 +28,9 @@ security:
   # A Secret whose key security.yaml is the security file of the edges and the console.
   # All keys of the Secret are mounted in /etc/hereabouts/security.
   existingSecret: ""
+  # A volume for password files that exceed the 1 MiB of a Secret, mounted in /etc/hereabouts/passwords of the edges and
+  # the console. An example is {persistentVolumeClaim: {claimName: passwords}}, with the access mode ReadWriteMany.
+  passwordsVolume: {}
   # Set this to install without a security file. Everybody who can reach a pod may then do everything.
   allowUnauthenticated: false
 

@@ -142,11 +142,17 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+      {{- $passwords := and (has .component (list "edge" "console")) .Values.security.passwordsVolume }}
       volumeMounts:
         - name: tmp
           mountPath: /tmp
         - name: data
           mountPath: /var/lib/hereabouts
+        {{- if $passwords }}
+        - name: passwords
+          mountPath: /etc/hereabouts/passwords
+          readOnly: true
+        {{- end }}
         {{- /* No mount has a subPath, because the kubelet would not update such a file. */}}
         {{- range $name, $_ := $configuration.secrets }}
         - name: {{ $name }}
@@ -159,6 +165,10 @@ spec:
     {{- if not (dig "persistence" "enabled" false $own) }}
     - name: data
       emptyDir: {}
+    {{- end }}
+    {{- with $passwords }}
+    - name: passwords
+      {{- toYaml . | nindent 6 }}
     {{- end }}
     {{- range $name, $secret := $configuration.secrets }}
     - name: {{ $name }}

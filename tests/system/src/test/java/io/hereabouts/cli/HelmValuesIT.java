@@ -68,6 +68,20 @@ class HelmValuesIT {
     }
 
     @Test
+    void shouldMountThePasswordsInTheEdgesAndTheConsole() {
+        String pods = Chart.template(
+                        Chart.ALL_FEATURES, "--set=security.passwordsVolume.persistentVolumeClaim.claimName=fleet")
+                .requireSuccess();
+
+        assertThat(pods.lines())
+                .filteredOn(line -> line.endsWith("claimName: fleet"))
+                .hasSize(2);
+        assertThat(pods.lines())
+                .filteredOn(line -> line.endsWith("mountPath: /etc/hereabouts/passwords"))
+                .hasSize(2);
+    }
+
+    @Test
     void shouldPassHelmsLinter() {
         Command.run(List.of("helm", "lint", "--strict", Chart.DIRECTORY, Chart.ALL_FEATURES))
                 .requireSuccess();
