@@ -58,7 +58,7 @@ class PerfCommandTest {
             value = {
                 "route scale --records 0 --rounds 0|--records is 0, expected 1000 to&--rounds is 0, expected 1 to 100",
                 "e2e publish --rate 0 --payload 23 --qos 2|--rate is 0&--payload is 23&--qos is 2, expected 0 to 1",
-                "e2e connections failover --publishers 0 --devices 0|--publishers is 0, expected 1 to&--devices is 0",
+                "e2e fleet --edges 1,0 --wakes 0|--edges is 0, expected 1 to&--wakes is 0",
                 "e2e subscribe --subscriptions 0 --entities 1001|--subscriptions is 0&--entities is 1001",
                 "e2e publish --kafka 127.0.0.1:9092|--kafka and --mqtt belong together",
                 "e2e publish --mqtt 127.0.0.1:1883|--kafka and --mqtt belong together",

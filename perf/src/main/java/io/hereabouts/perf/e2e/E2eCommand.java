@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
             TrackerBenchmark.class,
             DevicesBenchmark.class,
             RecordingBenchmark.class,
-            ConnectionsBenchmark.class,
+            FleetBenchmark.class,
+            SessionsBenchmark.class,
+            RestartBenchmark.class,
+            OverloadBenchmark.class,
             BerlinBenchmark.class
         },
         footer = "hereabouts perf e2e publish")

@@ -108,12 +108,10 @@ final class Load implements AutoCloseable {
          * Returns a plan in which one subscriber gets every message. Each message names its entity.
          *
          * @param publishers the number of publishing connections; at most one for each entity is used
-         * @param subscribes false if a {@link Crowd} receives the messages in place of the subscriber
          */
-        static Plan toOne(int entities, int publishers, int qos, int payload, boolean subscribes) {
+        static Plan toOne(int entities, int publishers, int qos, int payload) {
             RunId run = RunId.random();
-            List<Subscription> subscriptions =
-                    subscribes ? List.of(new Subscription(List.of(), run.prefix() + "/#")) : List.of();
+            List<Subscription> subscriptions = List.of(new Subscription(List.of(), run.prefix() + "/#"));
             return new Plan(
                     run.value(),
                     run.prefix(),
@@ -420,14 +418,6 @@ final class Load implements AutoCloseable {
      */
     long received() {
         return received.sum();
-    }
-
-    /**
-     * Returns a listener for clients outside this load, such as a {@link Crowd}. It counts their messages as received
-     * by the plan's first subscriber.
-     */
-    LoadClient.Listener firstSubscriber() {
-        return new Listener(0);
     }
 
     private Round begin() {

@@ -56,7 +56,6 @@ final class LoadClient {
     private final Map<Integer, CompletableFuture<Integer>> subacks = new ConcurrentHashMap<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile int receiveMaximum = MAX_PACKET_ID;
-    private volatile boolean sessionPresent;
     private int packetId;
     private byte[] partialPacket = NOTHING;
 
@@ -74,17 +73,10 @@ final class LoadClient {
 
     /** Connects with Clean Start and this Session Expiry Interval, and waits for the CONNACK. */
     void connect(String id, int expirySeconds) throws IOException, InterruptedException {
-        await("CONNECT of " + id, connectAsync(new PacketWriter.Connect(id, true, expirySeconds, null)));
-    }
-
-    /** Sends the CONNECT, and returns a future for the reason code of the CONNACK. A refusal closes the connection. */
-    CompletableFuture<Integer> connectAsync(PacketWriter.Connect connect) throws IOException {
-        new PacketWriter(SMALL_PACKET_BYTES).connect(channel, connect, login).flush();
-        return connack;
-    }
-
-    boolean isSessionPresent() {
-        return sessionPresent;
+        new PacketWriter(SMALL_PACKET_BYTES)
+                .connect(channel, id, expirySeconds, login)
+                .flush();
+        await("CONNECT of " + id, connack);
     }
 
     /** Subscribes and waits for the SUBACK. */
@@ -128,12 +120,10 @@ final class LoadClient {
         writer.publish(channel, qos == 0 ? 0 : packetId, topic, properties, payload);
     }
 
-    /** Sends a DISCONNECT with this Session Expiry Interval, and closes the connection. */
-    void disconnect(int expirySeconds) {
+    /** Sends a DISCONNECT that ends the session, and closes the connection. */
+    void disconnect() {
         try (channel) {
-            new PacketWriter(SMALL_PACKET_BYTES)
-                    .disconnect(channel, expirySeconds)
-                    .flush();
+            new PacketWriter(SMALL_PACKET_BYTES).disconnect(channel).flush();
         } catch (IOException e) {
             // The connection has already ended, and the session will expire by itself.
         }
@@ -181,7 +171,6 @@ final class LoadClient {
             }
             case CONNACK -> {
                 receiveMaximum = receiveMaximum(packet.position(2));
-                sessionPresent = packet.get(0) != 0;
                 int code = packet.get(1) & 0xFF;
                 if (code >= FIRST_FAILURE_CODE) {
                     channel.close();

@@ -145,19 +145,15 @@ final class LoadClients implements AutoCloseable {
         }
     }
 
+    /** Stops the reader thread, disconnects all clients and ends their sessions. */
     @Override
     public void close() {
-        disconnect(0);
-    }
-
-    /** Stops the reader thread, and disconnects all clients with this Session Expiry Interval. */
-    void disconnect(int expirySeconds) {
         try {
             selector.close();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot close the selector", e);
         } finally {
-            clients.forEach(client -> client.disconnect(expirySeconds));
+            clients.forEach(LoadClient::disconnect);
             clients.clear();
         }
     }

@@ -18,7 +18,6 @@ final class PacketWriter {
 
     private static final int FIXED_HEADER_BYTES = 5;
     private static final int CLEAN_START = 0x02;
-    private static final int WILL_AT_QOS_1 = 0x0C;
     private static final int USER_NAME_AND_PASSWORD = 0xC0;
     private static final int USER_PROPERTY = 0x26;
     private static final byte SESSION_EXPIRY_INTERVAL = 0x11;
@@ -69,31 +68,19 @@ final class PacketWriter {
         return all.toByteArray();
     }
 
-    /**
-     * The content of a CONNECT packet. Keep Alive is always off.
-     *
-     * @param willTopic the topic name of a will at QoS 1 whose payload is the client id, or null for no will
-     */
-    record Connect(String clientId, boolean cleanStart, int expirySeconds, @Nullable String willTopic) {}
-
-    PacketWriter connect(SocketChannel to, Connect connect, Broker.@Nullable Login login) throws IOException {
+    /** Appends a CONNECT packet with Clean Start, and without Keep Alive. */
+    PacketWriter connect(SocketChannel to, String clientId, int expirySeconds, Broker.@Nullable Login login)
+            throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        int flags = (connect.cleanStart() ? CLEAN_START : 0)
-                | (connect.willTopic() == null ? 0 : WILL_AT_QOS_1)
-                | (login == null ? 0 : USER_NAME_AND_PASSWORD);
+        int flags = CLEAN_START | (login == null ? 0 : USER_NAME_AND_PASSWORD);
         byte[] expiry = ByteBuffer.allocate(5)
                 .put(SESSION_EXPIRY_INTERVAL)
-                .putInt(connect.expirySeconds())
+                .putInt(expirySeconds)
                 .array();
         body.writeBytes(string("MQTT"));
         body.writeBytes(new byte[] {5, (byte) flags, 0, 0});
         body.writeBytes(properties(expiry));
-        body.writeBytes(string(connect.clientId()));
-        if (connect.willTopic() != null) {
-            body.writeBytes(userProperties());
-            body.writeBytes(string(connect.willTopic()));
-            body.writeBytes(string(connect.clientId()));
-        }
+        body.writeBytes(string(clientId));
         if (login != null) {
             body.writeBytes(string(login.user()));
             body.writeBytes(string(login.password()));
@@ -135,9 +122,9 @@ final class PacketWriter {
         begin(to, 0x40, 2).putShort(packetId);
     }
 
-    /** Appends a DISCONNECT packet with this Session Expiry Interval. An interval of 0 ends the session. */
-    PacketWriter disconnect(SocketChannel to, int expirySeconds) throws IOException {
-        begin(to, 0xE0, 7).put(new byte[] {0, 5, SESSION_EXPIRY_INTERVAL}).putInt(expirySeconds);
+    /** Appends a DISCONNECT packet with a Session Expiry Interval of 0, which ends the session. */
+    PacketWriter disconnect(SocketChannel to) throws IOException {
+        begin(to, 0xE0, 7).put(new byte[] {0, 5, SESSION_EXPIRY_INTERVAL}).putInt(0);
         return this;
     }
 

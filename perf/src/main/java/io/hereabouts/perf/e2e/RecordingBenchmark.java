@@ -103,7 +103,7 @@ final class RecordingBenchmark extends Benchmark {
         Files.writeString(rules, records ? "history: {all: {topic: '#'}}" : "{}");
         StackFixture fixture = started.add(StackFixture.open(
                 StackOptions.of(Map.of("rules.file", rules.toString(), "console.port", "0")), progress));
-        Load.Plan plan = Load.Plan.toOne(vehicles, PUBLISHERS, /* qos= */ 1, load.payload, /* subscribes= */ true);
+        Load.Plan plan = Load.Plan.toOne(vehicles, PUBLISHERS, /* qos= */ 1, load.payload);
         Wiring wiring = fixture.wiring();
         TopicCatalogue topics = wiring.topics();
         return new Stack(

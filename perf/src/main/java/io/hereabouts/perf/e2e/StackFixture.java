@@ -17,13 +17,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +34,6 @@ final class StackFixture implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
     private static final long RETRY_NANOS = 100_000_000;
-    private static final int IDLE_TIMEOUT_SECONDS = 30;
-    private static final double IDLE_CORES = 0.7;
 
     private final Deque<ChildProcess> started = new ArrayDeque<>();
     private final TempDirectory directory;
@@ -104,34 +99,6 @@ final class StackFixture implements AutoCloseable {
         return Objects.requireNonNull(stack);
     }
 
-    /**
-     * Starts measuring CPU usage. The returned supplier gives the mean number of cores that this fixture's running JVMs
-     * have used since this call.
-     */
-    DoubleSupplier coresFromNow() {
-        List<ChildProcess> running =
-                started.stream().filter(ChildProcess::isAlive).toList();
-        LongSupplier cpuNanos = () ->
-                running.stream().mapToLong(each -> each.cpuTime().toNanos()).sum();
-        long before = cpuNanos.getAsLong();
-        long begin = System.nanoTime();
-        return () -> (cpuNanos.getAsLong() - before) / (double) (System.nanoTime() - begin);
-    }
-
-    /**
-     * Waits up to 30 s until this fixture's JVMs use little CPU. They have then finished the work of earlier steps,
-     * such as removing subscriptions.
-     */
-    void awaitIdle() throws InterruptedException {
-        for (int second = 0; second < IDLE_TIMEOUT_SECONDS; second++) {
-            DoubleSupplier cores = coresFromNow();
-            TimeUnit.SECONDS.sleep(1);
-            if (cores.getAsDouble() < IDLE_CORES) {
-                return;
-            }
-        }
-    }
-
     Broker edge() {
         return edge;
     }
@@ -175,8 +142,7 @@ final class StackFixture implements AutoCloseable {
         progress.line("starting a second edge");
         Map<String, String> own = new HashMap<>(settings);
         own.put("edge.id", id);
-        // The edge must accept clients in a cluster that has more sessions than this edge could adopt.
-        own.put("edge.session-bytes", String.valueOf(Long.MAX_VALUE));
+
         own.put("data", directory.path().resolve(id).toString());
         own.putAll(Map.of("mqtt.host", LOOPBACK, "mqtt.port", "0", "http.port", "0"));
         return keep(Processes.edge(own, isExternal));

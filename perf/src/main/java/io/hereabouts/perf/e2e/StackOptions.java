@@ -57,6 +57,12 @@ final class StackOptions implements Benchmark.Options {
         Map<String, String> parameters = new LinkedHashMap<>();
         parameters.put(
                 "stack", kafka == null ? "embedded, in a process of its own" : "kafka " + kafka + " mqtt " + mqtt());
+        parameters.putAll(withoutSecrets(settings));
+        return parameters;
+    }
+
+    static Map<String, String> withoutSecrets(Map<String, String> settings) {
+        Map<String, String> parameters = new LinkedHashMap<>();
         settings.forEach((key, value) -> parameters.put(key, key.matches(".*(password|sasl|ssl).*") ? "…" : value));
         return parameters;
     }

@@ -46,6 +46,29 @@ public final class Processes {
                 .start();
     }
 
+    /** Starts what {@link #kafka} starts, with its log in a file. Returns at once. */
+    public static ChildProcess startKafka(Path directory, Path log) {
+        return startLogged(measured(ChildMain.KAFKA).arguments(directory, 0), log);
+    }
+
+    /** Starts what {@link #stack} starts, with its log in a file. Returns at once. */
+    public static ChildProcess startStack(Map<String, String> settings, Path log) {
+        return startLogged(measured(ChildMain.STACK).settings(settings), log);
+    }
+
+    /** Starts a command such as {@code hereabouts router} for a benchmark, with its log in a file. Returns at once. */
+    public static ChildProcess startCommand(
+            String name, Map<String, String> settings, List<String> jvmOptions, Path log) {
+        return startLogged(measured(name).options(jvmOptions).arguments(setOptions(settings)), log);
+    }
+
+    private static ChildProcess startLogged(Jvm jvm, Path log) {
+        return isolated(jvm)
+                .options(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr", "-Xlog:gc:stderr:time"))
+                .errorLog(log)
+                .start();
+    }
+
     public static void awaitReady(ChildProcess started) throws MeasurementException, InterruptedException {
         awaitReady(() -> started);
     }
@@ -120,8 +143,11 @@ public final class Processes {
      * is ready.
      */
     private static ChildProcess startIsolated(Jvm jvm) throws MeasurementException, InterruptedException {
-        jvm.withoutEnvironment(name -> name.startsWith("HEREABOUTS_") && !name.equals("HEREABOUTS_LOG"));
-        return awaitReady(jvm::start);
+        return awaitReady(isolated(jvm)::start);
+    }
+
+    private static Jvm isolated(Jvm jvm) {
+        return jvm.withoutEnvironment(name -> name.startsWith("HEREABOUTS_") && !name.equals("HEREABOUTS_LOG"));
     }
 
     private static ChildProcess awaitReady(Supplier<ChildProcess> start)

@@ -44,7 +44,7 @@ class BaselinesIT {
                     .extracting(broker -> broker.cpuTime().get().isPresent())
                     .containsExactly(true, false);
             for (Broker broker : baselines.all()) {
-                try (Load load = Load.open(broker, Load.Plan.toOne(2, 2, 1, 100, /* subscribes= */ true))) {
+                try (Load load = Load.open(broker, Load.Plan.toOne(2, 2, 1, 100))) {
                     assertThat(load.atRate(100, Duration.ofMillis(100)).delivered())
                             .isEqualTo(10);
                 }

@@ -111,21 +111,32 @@ class BenchmarksIT {
     }
 
     @Test
-    void shouldCompleteEveryCaseWithManyDevices() throws Exception {
+    void shouldAccountForEveryMessageOfAFleetWithTls() throws Exception {
         Result result = Benchmarks.run(
-                "e2e connections --devices 30 --publishers 8 --overload-seconds 1 --sessions 100" + TINY_LOAD,
-                baseline());
+                "e2e fleet --connected 10 --offline 40 --wakes 20 --rounds 1 --max-rate 100 --seconds 1");
 
         assertThat(result.invariants())
-                .contains(new Invariant("cases completed", 6, 6))
-                .contains(new Invariant("failover: after a kill: Session Present", 30, 30))
-                .contains(new Invariant("failover: after a kill: copies delivered", 50, 50))
-                .contains(new Invariant("failover: on an idle edge: Session Present", 30, 30))
-                .contains(new Invariant("failover: on an idle edge: copies delivered", 50, 50));
+                .filteredOn(each -> each.of().endsWith("commands delivered"))
+                .hasSize(2)
+                .allMatch(each -> each.actual() >= 2 * 20 * 3 + 50);
         assertThat(result.figures())
                 .extracting(Measurement::of)
-                .contains("publishers: stack ÷ Mosquitto", "publishers: stack ÷ " + stack.mqttAddress())
-                .contains("subscribe: stack ÷ Mosquitto", "subscribe: stack ÷ " + stack.mqttAddress());
+                .contains("2 edges ÷ Mosquitto: wakes", "2 edges ÷ Mosquitto: highest rate");
+    }
+
+    @Test
+    void shouldResumeSessionsAfterARestart() throws Exception {
+        Result result = Benchmarks.run("e2e restart --sessions 200");
+
+        assertThat(result.invariants()).contains(new Invariant("after the restart: commands delivered", 300, 300));
+    }
+
+    @Test
+    void shouldServeBystandersDuringAnOverload() throws Exception {
+        Result result = Benchmarks.run("e2e overload --publishers 8 --overload-seconds 1" + TINY_LOAD);
+
+        assertThat(result.invariants())
+                .anyMatch(each -> each.of().equals("bystanders: copies delivered") && each.actual() > 0);
     }
 
     @Test

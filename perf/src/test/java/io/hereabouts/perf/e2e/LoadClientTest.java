@@ -41,7 +41,7 @@ class LoadClientTest implements LoadClient.Listener {
 
     @AfterEach
     void close() throws IOException {
-        client.disconnect(0);
+        client.disconnect();
         broker.close();
     }
 

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
 /**
- * A real HAProxy on a free port of 127.0.0.1, which distributes TCP connections to its backends round-robin. A backend
+ * A real HAProxy on a free port of 127.0.0.1, which distributes TCP connections to its backends. A backend
  * that refuses a connection is skipped. The process is killed on {@link #close}, or when this JVM exits. Thread-safe.
  */
 public final class HaProxy implements AutoCloseable {
@@ -21,7 +21,7 @@ public final class HaProxy implements AutoCloseable {
     private static final String CONFIG =
             """
             global
-                maxconn 2000
+                fd-hard-limit 20000
             defaults
                 mode tcp
                 timeout connect 5s
@@ -30,12 +30,11 @@ public final class HaProxy implements AutoCloseable {
                 timeout server 1h
             listen backends
                 bind 127.0.0.1:%d
-                tcp-request connection set-src ipv4(%s)
-                balance roundrobin
                 retries 3
                 option redispatch 1
                 option httpchk GET /health/ready
-                default-server inter 200ms rise 1 fall 1 %s
+                default-server %s
+            %s
             %s
             frontend status
                 mode http
@@ -43,10 +42,31 @@ public final class HaProxy implements AutoCloseable {
                 http-request return status 200 content-type text/plain lf-string %%[nbsrv(backends)]
             """;
 
+    private static final String ROUND_ROBIN =
+            """
+            tcp-request connection set-src ipv4(%s)
+            balance roundrobin
+            default-server inter 200ms rise 1 fall 1
+            """;
+
+    private static final String AS_SHIPPED =
+            """
+            acl is_mqtt req.payload(0,1) -m bin 10
+            acl is_complete req.payload(0,0),mqtt_is_valid
+            tcp-request inspect-delay 3s
+            tcp-request content set-var(sess.key) src if !is_mqtt
+            tcp-request content accept if !is_mqtt or !is_complete
+            tcp-request content set-var(sess.key,ifnotempty) req.payload(0,0),mqtt_field_value(connect,client_identifier)
+            balance hash var(sess.key)
+            hash-type consistent
+            default-server weight 256
+            default-server inter 1s rise 1 fall 2
+            """;
+
     /**
      * A server on 127.0.0.1 to which HAProxy forwards connections.
      *
-     * @param httpPort the port on which HAProxy checks {@code /health/ready} five times a second; if empty, the server
+     * @param httpPort the port on which HAProxy checks {@code /health/ready}; if empty, the server
      *     always counts as ready
      */
     public record Backend(int port, OptionalInt httpPort) {
@@ -85,7 +105,8 @@ public final class HaProxy implements AutoCloseable {
     }
 
     /**
-     * Starts HAProxy, and waits until it listens. A backend counts as ready until its first check has failed.
+     * Starts an HAProxy that chooses backends round-robin, and waits until it listens. A backend counts as ready until
+     * its first check has failed.
      *
      * @throws IllegalStateException if HAProxy does not start; it prints the reason to standard error
      * @throws UncheckedIOException if HAProxy is not installed
@@ -97,6 +118,15 @@ public final class HaProxy implements AutoCloseable {
     /** Starts an HAProxy whose PROXY headers say that all clients have the given IPv4 address. */
     public static HaProxy start(Header header, String clientAddress, List<Backend> backends)
             throws InterruptedException {
+        return launch(header, ROUND_ROBIN.formatted(clientAddress), backends);
+    }
+
+    /** Starts an HAProxy that chooses and checks its backends as {@code deploy/docker/haproxy.cfg} does. */
+    public static HaProxy startAsShipped(Header header, List<Backend> backends) throws InterruptedException {
+        return launch(header, AS_SHIPPED, backends);
+    }
+
+    private static HaProxy launch(Header header, String balancing, List<Backend> backends) throws InterruptedException {
         int port = Ports.free();
         int statusPort = Ports.free();
         StringBuilder servers = new StringBuilder();
@@ -108,7 +138,7 @@ public final class HaProxy implements AutoCloseable {
         try {
             Path config = Files.createTempFile("hereabouts-haproxy", ".cfg");
             try {
-                Files.writeString(config, CONFIG.formatted(port, clientAddress, header.option, servers, statusPort));
+                Files.writeString(config, CONFIG.formatted(port, header.option, balancing, servers, statusPort));
                 Process process = new ProcessBuilder(program(), "-db", "-f", config.toString())
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.INHERIT)

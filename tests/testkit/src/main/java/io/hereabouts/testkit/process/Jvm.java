@@ -108,6 +108,12 @@ public final class Jvm {
         return this;
     }
 
+    /** Appends the child's standard error to a file, in place of forwarding it. */
+    public Jvm errorLog(Path file) {
+        builder.redirectError(ProcessBuilder.Redirect.appendTo(file.toFile()));
+        return this;
+    }
+
     /** Starts a process and does not wait for it. */
     public ChildProcess start() {
         List<String> command = new ArrayList<>(wrapper);

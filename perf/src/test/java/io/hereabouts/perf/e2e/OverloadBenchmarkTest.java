@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OverloadCaseTest {
+class OverloadBenchmarkTest {
     @Test
     void shouldAcceptBuffersThatFillOnceAndASingleSpike() {
-        assertThat(OverloadCase.levelsOff(List.of(1d, 40d, 90d, 100d, 95d, 105d, 110d, 400d, 99d), 0))
+        assertThat(OverloadBenchmark.levelsOff(List.of(1d, 40d, 90d, 100d, 95d, 105d, 110d, 400d, 99d), 0))
                 .isTrue();
     }
 
@@ -16,7 +16,7 @@ class OverloadCaseTest {
     void shouldRejectSteadyGrowthBeyondTheSlack() {
         List<Double> growing = List.of(10d, 20d, 30d, 40d, 50d, 60d);
 
-        assertThat(OverloadCase.levelsOff(growing, 19)).isFalse();
-        assertThat(OverloadCase.levelsOff(growing, 20)).isTrue();
+        assertThat(OverloadBenchmark.levelsOff(growing, 19)).isFalse();
+        assertThat(OverloadBenchmark.levelsOff(growing, 20)).isTrue();
     }
 }
