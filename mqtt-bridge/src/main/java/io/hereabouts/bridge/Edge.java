@@ -107,7 +107,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var store = new InterestStore(lifecycle, config, loop, metrics, interestWriter, initial);
         var interests = store.interests();
         var generations = member.followGenerations(initial, writer, interests);
-        var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, generations);
+        var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, producers.qos2(), generations);
         var subscribers = new Subscribers(
                 config,
                 loop,

@@ -58,9 +58,16 @@ public record EdgeConfig(
      * @param heartbeat the interval at which the edge renews its lease
      * @param reconcile the interval at which interests that another process has withdrawn are requested again
      * @param adoptAfter how long another edge must be silent before this edge adopts its sessions
+     * @param cleanUp the interval at which old queued messages are parked, and unneeded deliveries are deleted
      * @param window the maximum number of unacknowledged messages to one client, even if its Receive Maximum is higher
      */
-    public record Tuning(Duration retry, Duration heartbeat, Duration reconcile, Duration adoptAfter, int window) {}
+    public record Tuning(
+            Duration retry,
+            Duration heartbeat,
+            Duration reconcile,
+            Duration adoptAfter,
+            Duration cleanUp,
+            int window) {}
 
     /**
      * Validates the settings.
@@ -142,7 +149,12 @@ public record EdgeConfig(
     /** Returns a copy of this configuration with which the edge never adopts the sessions of another edge. */
     public EdgeConfig withoutAdoption() {
         var never = new Tuning(
-                tuning.retry, tuning.heartbeat, tuning.reconcile, ChronoUnit.MILLENNIA.getDuration(), tuning.window);
+                tuning.retry,
+                tuning.heartbeat,
+                tuning.reconcile,
+                ChronoUnit.MILLENNIA.getDuration(),
+                tuning.cleanUp(),
+                tuning.window);
         return new EdgeConfig(edge, kafka, topics, settings, listeners, descriptors, names, never);
     }
 
@@ -211,6 +223,7 @@ public record EdgeConfig(
         private Duration heartbeat = Duration.ofSeconds(10);
         private Duration reconcile = Duration.ofSeconds(25);
         private Duration adoptAfter = ADOPT_AFTER;
+        private Duration cleanUp = Duration.ofMinutes(1);
         private int window = 1_000;
 
         private Builder(EdgeId edge, KafkaConnection kafka, TopicCatalogue topics) {
@@ -258,6 +271,11 @@ public record EdgeConfig(
             return this;
         }
 
+        public Builder cleanUp(Duration value) {
+            cleanUp = value;
+            return this;
+        }
+
         public Builder window(int value) {
             window = value;
             return this;
@@ -285,7 +303,7 @@ public record EdgeConfig(
                     listeners,
                     Settings.descriptorLimits(settings),
                     new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
-                    new Tuning(retry, heartbeat, reconcile, adoptAfter, window));
+                    new Tuning(retry, heartbeat, reconcile, adoptAfter, cleanUp, window));
         }
     }
 }

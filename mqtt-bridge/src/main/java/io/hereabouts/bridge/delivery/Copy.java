@@ -25,7 +25,9 @@ final class Copy {
         DONE
     }
 
-    final RecordRef ref;
+    /** The record of the message. It changes when the message is {@linkplain Parking parked}. */
+    RecordRef ref;
+
     final Recipient recipient;
 
     /** The {@linkplain Outboxes#nextRound round} (interval between checkpoints) in which the copy was queued. */

@@ -5,13 +5,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The FIFO queue of the QoS 1 and 2 copies that have yet to be sent to one client.
  *
  * <p>Only the front and the back of the queue consist of {@link Copy} objects. The middle of a long queue is encoded in
- * compact {@link Page}s. A page never changes, so it is written to Kafka only once. Not thread-safe.
+ * compact {@link Page}s. Only {@link Parking} changes a page, so it is rarely written to Kafka twice. Not thread-safe.
  */
 final class CopyQueue {
 
@@ -121,6 +124,31 @@ final class CopyQueue {
         size++;
         headIndex--;
         front.addFirst(copy);
+    }
+
+    /**
+     * Lets the action change the {@link Copy#ref} of the copies. Pages keep their numbers. To bound the work, only the
+     * selected pages are decoded, and none after a page that is still selected afterwards.
+     */
+    void redirect(Predicate<Page> selected, Consumer<Copy> action) {
+        front.forEach(action);
+        boolean continues = true;
+        for (int left = pages.size(); left > 0; left--) {
+            Page page = pages.remove();
+            pageBytes -= page.framed().length;
+            if (continues && selected.test(page)) {
+                List<Copy> copies = page.copies(client);
+                copies.forEach(action);
+                page = Page.of(copies);
+                continues = !selected.test(page);
+            }
+            add(page);
+        }
+        back.forEach(action);
+    }
+
+    Stream<Page> toPages() {
+        return Stream.of(List.of(Page.of(front)), pages, List.of(Page.of(back))).flatMap(Collection::stream);
     }
 
     int size() {

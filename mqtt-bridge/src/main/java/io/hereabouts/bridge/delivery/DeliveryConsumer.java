@@ -212,6 +212,9 @@ public final class DeliveryConsumer {
     }
 
     private void decode(ConsumerRecord<byte[], byte[]> record, List<Object> batch) {
+        if (ParkedRecords.isParked(record)) {
+            return;
+        }
         try {
             if (record.key() != null && record.value() != null) {
                 SpecificRecord value = Framing.decode(record.value());

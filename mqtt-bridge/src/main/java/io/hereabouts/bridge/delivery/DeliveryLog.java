@@ -2,8 +2,10 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.model.interest.EdgeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -49,4 +51,15 @@ public interface DeliveryLog {
 
     /** Tries to delete the edge's deliveries before an offset. A failure is ignored. */
     void deleteBefore(EdgeId edge, long offset);
+
+    /** Writes records to this edge's deliveries. */
+    interface Appender {
+        /** Returns the offset of the record. Unlike the other futures, the result fails if Kafka refuses the record. */
+        CompletableFuture<Long> append(ProducerRecord<byte[], byte[]> record);
+    }
+
+    /** Returns the writer for {@link Parking}; empty if messages cannot be parked, as in the journal of a field edge. */
+    default Optional<Appender> appender() {
+        return Optional.empty();
+    }
 }

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.kafka.Generations;
@@ -44,6 +45,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final Admin admin;
+    private final EdgeProducer producer;
     private final AtomicBoolean hasWarnedOfDeletion = new AtomicBoolean();
     private final LogReader reader;
     private final List<LogReader> lookups = new ArrayList<>();
@@ -51,13 +53,21 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private final Cuts cuts;
 
     public KafkaDeliveryLog(
-            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Admin admin, Supplier<Generations> generations) {
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            Admin admin,
+            EdgeProducer producer,
+            Supplier<Generations> generations)
+            throws InterruptedException {
+        producer.fetchMetadata(config.topics().deliveries(config.edge()));
         Map<String, Object> settings = config.kafka().consumer(config.clientId("backlog"));
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, READ_BYTES);
         this.config = config;
         this.loop = loop;
         this.admin = admin;
         this.reader = new LogReader(lifecycle, loop, settings, (log, batch) -> {});
+        this.producer = producer;
         this.cuts = lifecycle.own(new Cuts(config, loop, admin, generations));
         for (int i = 0; i < LOOKUP_READERS; i++) {
             Map<String, Object> lookup = config.kafka().consumer(config.clientId("queued-" + i));
@@ -92,6 +102,23 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     @Override
     public CompletableFuture<Long> cut(EdgeId edge) {
         return cuts.cut(of(edge));
+    }
+
+    @Override
+    public Optional<Appender> appender() {
+        return Optional.of(record -> {
+            CompletableFuture<Long> result = new CompletableFuture<>();
+            producer.send(
+                    record,
+                    (offset, failure) -> loop.execute(() -> {
+                        if (failure == null) {
+                            result.complete(offset);
+                        } else {
+                            result.completeExceptionally(failure);
+                        }
+                    }));
+            return result;
+        });
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,11 +45,17 @@ final class MessageLoader {
     private record Request(RecordRef ref, CompletableFuture<Optional<Message>> result) {}
 
     private final DeliveryLog logs;
+    private final LongSupplier retainedSince;
 
     /** The unanswered requests, by range and offset. A range has an entry only while a read is under way. */
     private final Map<Range, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
 
-    MessageLoader(DeliveryLog logs) {
+    /**
+     * @param retainedSince supplies the time before which Kafka's retention deletes deliveries. A parked message from
+     *     before that time counts as deleted, although its record is newer.
+     */
+    MessageLoader(DeliveryLog logs, LongSupplier retainedSince) {
+        this.retainedSince = retainedSince;
         this.logs = logs;
     }
 
@@ -113,14 +120,18 @@ final class MessageLoader {
         }));
     }
 
-    private static void answer(List<Request> requests, @Nullable ConsumerRecord<byte[], byte[]> record) {
+    private void answer(List<Request> requests, @Nullable ConsumerRecord<byte[], byte[]> record) {
         Optional<Message> message =
                 record == null ? Optional.empty() : decode(requests.get(0).ref().log(), record);
         for (Request request : requests) {
-            boolean isSame =
-                    record != null && record.timestamp() == request.ref().appendedAt();
+            boolean isSame = record != null && isRecordOf(request.ref(), record);
             request.result().complete(isSame ? message : Optional.empty());
         }
+    }
+
+    private boolean isRecordOf(RecordRef ref, ConsumerRecord<byte[], byte[]> record) {
+        return ParkedRecords.firstAppendedAt(record) == ref.appendedAt()
+                && (!ParkedRecords.isParked(record) || ref.appendedAt() >= retainedSince.getAsLong());
     }
 
     /** Decodes a delivery or a retained publication. */

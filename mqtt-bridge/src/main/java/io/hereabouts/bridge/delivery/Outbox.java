@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -445,6 +446,18 @@ public final class Outbox {
     void markChanged() {
         changed = true;
         outboxes.watch(this);
+    }
+
+    /** Lets the action point the copies of QoS 1 and 2 to other records; see {@link CopyQueue#redirect}. */
+    void redirect(Predicate<Page> selected, Consumer<Copy> action) {
+        window.copies().forEach(action);
+        waiting.redirect(selected, action);
+        account();
+    }
+
+    /** Returns the copies of QoS 1 and 2 in order, and leaves them in the outbox. */
+    Stream<Page> toPages() {
+        return Stream.concat(Stream.of(Page.of(window.copies())), waiting.toPages());
     }
 
     /** Returns the lowest offset in the Kafka topic that any copy refers to, or {@link Long#MAX_VALUE} if none does. */

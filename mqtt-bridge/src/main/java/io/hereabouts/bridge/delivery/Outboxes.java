@@ -16,6 +16,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -83,10 +84,15 @@ public final class Outboxes {
     private final List<Outbox> watched = new ArrayList<>();
     private final List<PacketWriter> unflushed = new ArrayList<>();
     private final Set<Outbox> awaitingMemory = new LinkedHashSet<>();
+
+    /** The outboxes of the sessions that end with their connections. */
+    private final Set<Outbox> unstored = new HashSet<>();
+
     private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
     private int round;
+    private long gaps;
     private long inFlight;
     private long waiting;
 
@@ -109,7 +115,8 @@ public final class Outboxes {
         this.queues = new SharedBudget(config.bufferBytes());
         this.limits = new QueueLimits(config, queues);
         this.packets = new PublishPackets(fanOut, config.names(), metrics);
-        this.loader = new MessageLoader(logs);
+        this.loader = new MessageLoader(
+                logs, () -> clock.millis() - config.topics().deliveryRetention().toMillis());
         this.orphans = new OrphanedCopies(this, shared, loader, queues, metrics);
     }
 
@@ -119,6 +126,9 @@ public final class Outboxes {
     }
 
     Transmitter newTransmitter(Outbox outbox, Link link, Outbox.@Nullable Storage storage, long now) {
+        if (storage == null) {
+            unstored.add(outbox);
+        }
         var writer = new PacketWriter(link, outbox, this, unwritten);
         return new Transmitter(outbox, link, storage, writer, packets, maxInFlight, now);
     }
@@ -197,9 +207,15 @@ public final class Outboxes {
      * skipped, because {@link CatchUp} detects their gaps.
      */
     void reportGap(Predicate<Outbox> isAffected) {
+        gaps++;
         byClient.values().stream()
                 .filter(outbox -> !outbox.isCatchingUp() && isAffected.test(outbox))
                 .forEach(Outbox::countPossibleLoss);
+    }
+
+    /** Returns how often {@link #reportGap} has been called. */
+    long gaps() {
+        return gaps;
     }
 
     void retryLater(Outbox outbox) {
@@ -308,6 +324,7 @@ public final class Outboxes {
     }
 
     private void forget(Outbox outbox) {
+        unstored.remove(outbox);
         if (byClient.remove(outbox.client, outbox)) {
             fanOut.setUpgradesQos(outbox.client, false);
         }
@@ -322,14 +339,22 @@ public final class Outboxes {
 
     /**
      * Returns the lowest offset in the Kafka topic that is needed by a session without a stored cursor, or
-     * {@link Long#MAX_VALUE} if there is none. Takes time linear in the number of sessions.
+     * {@link Long#MAX_VALUE} if there is none. Takes time linear in the number of such sessions.
      */
     long lowestUnstoredOffsetIn(String topic) {
-        return byClient.values().stream()
+        return unstored.stream()
                 .filter(outbox -> outbox.isTransient() && !outbox.isEmpty())
                 .mapToLong(outbox -> outbox.lowestOffsetIn(topic))
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    Collection<Outbox> all() {
+        return byClient.values();
+    }
+
+    MessageLoader loader() {
+        return loader;
     }
 
     public OrphanedCopies orphans() {

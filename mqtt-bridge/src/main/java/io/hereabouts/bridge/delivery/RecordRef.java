@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * only this reference in memory.
  *
  * @param appendedAt the record's timestamp, which distinguishes the record from one at the same offset of a recreated
- *     Kafka topic
+ *     Kafka topic. A {@linkplain Parking parked} message keeps the timestamp of its first record.
  * @param expiresAt when the message expires, in milliseconds since 1970; {@link Long#MAX_VALUE} for never
  * @param size the {@link DecodedSize} of the message in bytes
  */

@@ -16,7 +16,8 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  * The Kafka producers of an edge. They are separate so that leases and interests do not wait behind publications.
  *
  * @param publications writes publications of QoS 0 and 1; a write fails after {@code edge.publish-timeout}
- * @param qos2 retries without a timeout, because an accepted PUBLISH of QoS 2 can no longer be refused
+ * @param qos2 retries without a timeout, because an accepted PUBLISH of QoS 2 can no longer be refused. It also
+ *     writes parked messages.
  * @param control writes the edge's lease and interests
  * @param kafkaDown whether the last write of {@code publications} or {@code control} has timed out
  */

@@ -118,13 +118,16 @@ final class Checkpoints {
     /**
      * Deletes the records of the edge's deliveries that no checkpoint, live queue or stored cursor needs. A record is
      * deleted only if it was not needed at the previous call either.
+     *
+     * @param limit an offset from which all records are kept
      */
-    void deleteUnneededDeliveries() {
+    void deleteUnneededDeliveries(long limit) {
         DeliveryLog logs = deliveries.logs();
         EdgeId self = peers.self();
         long neededHere = Math.min(Math.min(sweep.listed().offset(), read.offset()), deliveries.lowestNeeded());
         long needed = Math.min(
-                neededHere, peers.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
+                Math.min(neededHere, limit),
+                peers.registry().lowestNeeded(logs.of(self).topic()).orElse(Long.MAX_VALUE));
         logs.deleteBefore(self, Math.min(needed, neededBefore));
         neededBefore = needed;
     }

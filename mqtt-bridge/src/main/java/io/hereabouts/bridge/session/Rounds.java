@@ -1,6 +1,8 @@
 package io.hereabouts.bridge.session;
 
+import io.hereabouts.bridge.delivery.Parking;
 import io.hereabouts.bridge.runtime.Peers;
+import java.time.Duration;
 
 /**
  * Does the work that is due once in every <em>round</em> of one second. A round ends with a commit. The edge judges
@@ -9,14 +11,13 @@ import io.hereabouts.bridge.runtime.Peers;
  */
 final class Rounds {
 
-    /** The number of rounds between two deletions of old records from the edge's Kafka topic of deliveries. */
-    private static final int ROUNDS_PER_DELETION = 60;
-
     private final Peers peers;
     private final SessionCoordinator coordinator;
     private final SessionWriter writer;
     private final Checkpoints checkpoints;
     private final Adoption adoption;
+    private final Parking parking;
+    private final long roundsPerCleanUp;
     private long rounds;
 
     Rounds(
@@ -24,12 +25,16 @@ final class Rounds {
             SessionCoordinator coordinator,
             SessionWriter writer,
             Checkpoints checkpoints,
-            Adoption adoption) {
+            Adoption adoption,
+            Parking parking,
+            Duration cleanUp) {
         this.peers = peers;
         this.coordinator = coordinator;
         this.writer = writer;
         this.checkpoints = checkpoints;
         this.adoption = adoption;
+        this.parking = parking;
+        this.roundsPerCleanUp = cleanUp.dividedBy(Peers.ROUND);
     }
 
     /** Ends the sessions that have expired, and schedules a checkpoint. Must be called every {@link Peers#ROUND}. */
@@ -46,8 +51,9 @@ final class Rounds {
             return;
         }
         adoption.due().forEach(coordinator::adopt);
-        if (++rounds % ROUNDS_PER_DELETION == 0) {
-            checkpoints.deleteUnneededDeliveries();
+        if (++rounds % roundsPerCleanUp == 0) {
+            checkpoints.deleteUnneededDeliveries(parking.lowestNeeded());
+            parking.check();
         }
     }
 }

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -117,6 +118,14 @@ final class SessionWriter {
             own.written.waiters.add(task);
             changed(own);
         }
+    }
+
+    /** Adds the sessions of these clients to the next commit. The result completes with that commit. */
+    CompletableFuture<Void> store(List<String> clients) {
+        clients.stream().map(claims::get).filter(Objects::nonNull).forEach(this::write);
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        afterCommit(() -> stored.complete(null));
+        return stored;
     }
 
     /** Runs the task when the next commit is complete. By then Kafka has stored all records added so far. */

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.Parking;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -108,7 +109,15 @@ public final class Sessions {
         this.coordinator =
                 new SessionCoordinator(claims, lifecycle, handOver, connects, transfer, orphans, table, metrics);
         var adoption = new Adoption(peers, clock, config.tuning().adoptAfter());
-        this.rounds = new Rounds(peers, coordinator, writer, checkpoints, adoption);
+        var parking = new Parking(peers, deliveries, outboxes, writer::store);
+        this.rounds = new Rounds(
+                peers,
+                coordinator,
+                writer,
+                checkpoints,
+                adoption,
+                parking,
+                config.tuning().cleanUp());
         this.reader = new SessionReader(peers, coordinator, writer, rounds, held, transfer, budget);
         this.storage = new SessionStorage(claims, table, wills, writer);
         this.directory = lifecycle.directory();

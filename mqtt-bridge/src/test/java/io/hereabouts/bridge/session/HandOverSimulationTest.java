@@ -19,6 +19,7 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -327,6 +328,110 @@ class HandOverSimulationTest {
         settle();
 
         assertGotEverythingInOrder(offline);
+    }
+
+    @ParameterizedTest
+    @MethodSource("runs")
+    void shouldKeepQueuesWholeWhenAFaultInterruptsParking(int seed, Faults faults) {
+        startParking(seed);
+        // The queues have copies of QoS 2 in flight, and one of them has a page.
+        SimulatedClient first = connectAndSubscribe(new SimulatedClient("first", kafka, random), "#");
+        connectAndSubscribe(new SimulatedClient("second", kafka, random), "topic 0");
+        burst(1_300);
+        runUntil(() -> !first.received.isEmpty());
+        for (SimulatedClient client : clients) {
+            Objects.requireNonNull(client.connection).close();
+            client.leave();
+        }
+        runFor(15_000);
+        SimulatedEdge east = edges.get(0);
+        long end = kafka.fill(east.id, 40_000);
+        int parked = 1 + random.nextInt(1_000);
+        runUntil(() -> kafka.parked >= parked);
+        if (seed % 2 == 0) {
+            // The fault comes while the changed pages and cursors are being written.
+            long parkedAt = kafka.now;
+            WrittenSession written = Objects.requireNonNull(east.sessions.claims.get(first.id)).written;
+            runUntil(() -> written.at > parkedAt);
+        }
+        runFor(random.nextInt(30));
+
+        switch (faults) {
+            case ORDERLY_STOPS -> first.connect(any(edges));
+            case CRASHES -> east.dead = true;
+            case CRASHES_AND_ZOMBIES -> east.pausedUntil = kafka.now + 12_000;
+        }
+        runFor(random.nextInt(15_000));
+        if (east.dead) {
+            restart(0);
+        }
+        runUntil(() -> kafka.log("east").first > end / 2);
+        settle();
+
+        clients.forEach(this::assertGotEverythingInOrder);
+        assertNothingIsLeftBehind();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 8})
+    void shouldParkABroadcastOnceAndKeepItsAge(int days) {
+        startParking(1);
+        for (String id : List.of("a", "b", "c")) {
+            queueWhileOffline(
+                    connectAndSubscribe(
+                            new SimulatedClient(
+                                    id, kafka, random, () -> SimulatedClient.request(id, false, 1_000_000, null)),
+                            "topic"),
+                    id.equals("c") ? 1 : 0);
+        }
+        for (int pass = 1; pass <= 2; pass++) {
+            kafka.now += Duration.ofDays(2).toMillis();
+            long end = kafka.fill(edges.get(0).id, 1_500);
+            runUntil(() -> kafka.log("east").first >= end);
+            assertThat(kafka.parked).isEqualTo(pass);
+        }
+
+        kafka.now += Duration.ofDays(days - 4).toMillis();
+        settle();
+
+        assertThat(clients).allSatisfy(client -> assertThat(client.received).hasSize(days < 7 ? 1 : 0));
+    }
+
+    @Test
+    void shouldKeepNoDeliveriesForAnUnreportedLossOrADeletedMessage() {
+        startParking(1);
+        queueWhileOffline(connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic"), 1);
+        edges.get(0).sessions.claims.session("c").orElseThrow().outbox.countLosses(1);
+        kafka.log("east").first = kafka.log("east").records.size();
+
+        long end = kafka.fill(edges.get(0).id, 1_500);
+        runUntil(() -> kafka.log("east").first >= end);
+
+        assertThat(stored().session("c", "").orElseThrow().cursor().getQueue().getLost())
+                .isOne();
+        settle();
+        assertThat(meters.get("hereabouts.edge.dropped")
+                        .tags("reason", "retention", "qos", "1")
+                        .counter()
+                        .count())
+                .isOne();
+    }
+
+    @Test
+    void shouldParkAQueueThatIsLongerThanOneBatch() {
+        startParking(1);
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");
+        queueWhileOffline(client, 105_000);
+        runFor(60_000);
+        long end = kafka.fill(edges.get(0).id, 1_700_000);
+        runUntil(() -> kafka.log("east").first > end / 2);
+        assertThat(kafka.parked).isEqualTo(105_000);
+    }
+
+    private void startParking(int seed) {
+        kafka.cleanUp = Duration.ofSeconds(3);
+        start(seed);
+        clients.clear();
     }
 
     /** Publishes 30 messages of QoS 2 in each second. */

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.delivery.ParkedRecords;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.location.ClientLocations;
@@ -102,6 +103,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
         this.random = random;
         EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
                 .adoptAfter(Duration.ofSeconds(8))
+                .cleanUp(kafka.cleanUp)
                 .build();
         peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
@@ -220,6 +222,9 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 .isEqualTo(dispatcher.position().offset());
         try {
             for (var record : batch.records()) {
+                if (ParkedRecords.isParked(record)) {
+                    continue;
+                }
                 var value = Framing.decode(record.value());
                 if (value instanceof Delivery delivery) {
                     dispatcher.dispatch(Routed.of(of(id), record, delivery), kafka.now);
@@ -348,6 +353,18 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             return kafka.hasCommitted(ends) && loop.add(() -> cut.complete(end));
         });
         return cut;
+    }
+
+    @Override
+    public Optional<Appender> appender() {
+        return Optional.of(record -> {
+            CompletableFuture<Long> result = new CompletableFuture<>();
+            otherWrites.add(() -> {
+                long offset = kafka.park(record);
+                loop.add(() -> result.complete(offset));
+            });
+            return result;
+        });
     }
 
     @Override

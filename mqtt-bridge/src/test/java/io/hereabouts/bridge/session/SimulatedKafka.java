@@ -9,6 +9,7 @@ import io.hereabouts.schemas.record.DeliveryBytes;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,10 @@ final class SimulatedKafka implements InstantSource {
     final List<List<Publication>> publications = List.of(new ArrayList<>(), new ArrayList<>());
     final Set<Interest> interests = new LinkedHashSet<>();
     long now = 1_000_000;
+    int parked;
+
+    /** The interval at which the edges park messages and delete deliveries. */
+    Duration cleanUp = Duration.ofMinutes(1);
 
     private final Map<String, Log> logs = new HashMap<>();
     private final Deque<Runnable> requests = new ArrayDeque<>();
@@ -142,6 +148,22 @@ final class SimulatedKafka implements InstantSource {
                         "entity/" + partition,
                         DeliveryBytes.encode(
                                 1, partition, 0, 0, offset, handles, handles.length, Framing.encode(publication))));
+    }
+
+    long park(ProducerRecord<byte[], byte[]> message) {
+        var records = log(message.topic()).records;
+        var record = record(message.topic(), records.size(), message.key(), message.value());
+        message.headers().forEach(record.headers()::add);
+        records.add(record);
+        parked++;
+        return record.offset();
+    }
+
+    /** Appends deliveries that match no subscription, and returns the end offset. */
+    long fill(EdgeId edge, int count) {
+        byte[] value = Framing.encode(new Resolved(-1L, 0, "", 0L, 0, List.of(), 1, null));
+        IntStream.range(0, count).forEach(i -> deliver(edge, "", value));
+        return log(edge.value()).records.size();
     }
 
     private void deliver(EdgeId edge, String key, byte[] value) {

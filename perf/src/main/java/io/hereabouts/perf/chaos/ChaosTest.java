@@ -108,6 +108,7 @@ final class ChaosTest {
             if (layout.brokers() > 1) {
                 checkDurability(stack.wiring(), result);
             }
+            OfflineDevices.leave(stack.addresses());
             presence.start();
             presence.addAll(crowd.start(devices, rate));
             fleet.start(city, roaming, FIXES_PER_SECOND);
@@ -141,6 +142,7 @@ final class ChaosTest {
         }
         fleet.finish(eventTimeout, result);
         crowd.finish(eventTimeout, result);
+        OfflineDevices.finish(stack.addresses().get(0), result);
         report((System.nanoTime() - begin) / 1e9);
     }
 
