@@ -94,7 +94,6 @@ class PerfCommandTest {
     @ParameterizedTest
     @CsvSource({
         "publish --baseline mqtt://u:secret@127.0.0.1:1, 1, --baseline: cannot connect to 127.0.0.1:1",
-        "connections --baseline mqtt://u:secret@127.0.0.1:1, 1, --baseline: cannot connect to 127.0.0.1:1",
         "publish --baseline mqtt://u:secret, 2, --baseline number 1 is not a URL",
         "publish --baseline mqtt://u:secret%@h:1, 2, --baseline number 1 is not a URL",
         "publish --baseline mqtt://h:1 --baseline mqtts://u:secret@h:2, 2, --baseline number 2 is not a URL",

@@ -83,8 +83,10 @@ final class FleetStack implements AutoCloseable {
         processes.put("kafka", Processes.startKafka(directory.path().resolve("kafka"), log("kafka")));
         awaitReady();
         settings.put("kafka.bootstrap-servers", process("kafka").endpoint("kafka"));
-        if (execute(line -> {}, "topics", "init") != 0) {
-            throw new MeasurementException("cannot create the Kafka topics");
+        List<String> output = new ArrayList<>();
+        if (execute(output::add, "topics", "init") != 0) {
+            throw new MeasurementException("cannot create the Kafka topics: "
+                    + String.join("\n", output).strip());
         }
         start("resolver", "resolver", Map.of(), List.of());
         start("router", "router", Map.of(), List.of());
@@ -115,6 +117,7 @@ final class FleetStack implements AutoCloseable {
                 "user " + System.getProperty("user.name"),
                 "password_file " + passwords,
                 "allow_anonymous true",
+                "log_dest file " + log("mosquitto"),
                 "set_tcp_nodelay true"));
         if (keystore != null) {
             lines.addAll(List.of("certfile " + keystore.certificate(), "keyfile " + keystore.key()));
@@ -174,7 +177,10 @@ final class FleetStack implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(command));
         settings("console", Map.of()).forEach((key, value) -> arguments.add("--set=" + key + "=" + value));
         StringWriter text = new StringWriter();
-        int exitCode = Hereabouts.commandLine().setOut(new PrintWriter(text)).execute(arguments.toArray(String[]::new));
+        int exitCode = Hereabouts.commandLine()
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text))
+                .execute(arguments.toArray(String[]::new));
         text.toString().lines().forEach(line -> output.line("    " + line));
         return exitCode;
     }
@@ -217,7 +223,7 @@ final class FleetStack implements AutoCloseable {
             }
         }
         if (mosquitto != null && !mosquitto.process().isAlive()) {
-            throw new MeasurementException("Mosquitto has died");
+            throw new MeasurementException("Mosquitto has died; see " + log("mosquitto"));
         }
     }
 
