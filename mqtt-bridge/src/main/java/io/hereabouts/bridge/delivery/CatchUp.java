@@ -139,6 +139,9 @@ final class CatchUp {
         outbox.progress.resumedAt = outboxes.now();
         if (!outbox.progress.edge.equals(edge)) {
             resumeAt.put(outbox, consumed.getAsLong());
+        } else {
+            // The decoded id is an equal object of its own.
+            outbox.progress.edge = edge;
         }
         woken.add(outbox.client);
     }

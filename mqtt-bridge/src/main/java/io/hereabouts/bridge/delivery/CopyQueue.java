@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The FIFO queue of the QoS 1 and 2 copies that have yet to be sent to one client.
  *
- * <p>Only the front and the back of the queue consist of {@link Copy} objects. The middle of a long queue is encoded in
- * compact {@link Page}s. Only {@link Parking} changes a page, so it is rarely written to Kafka twice. Not thread-safe.
+ * <p>Only the copies that a connected client gets next are {@link Copy} objects. The rest of the front, and the back,
+ * are {@linkplain PackedCopies packed}. The middle of a long queue is encoded in {@link Page}s. Only {@link Parking}
+ * changes a page, so it is rarely written to Kafka twice. Not thread-safe.
  */
 final class CopyQueue {
 
@@ -29,10 +31,18 @@ final class CopyQueue {
     /** The estimated memory of one {@link Copy} object without its payload, in bytes. */
     static final int COPY_BYTES = 160;
 
+    // All queues share these two collections in place of their own empty parts. Nothing is ever added to them.
+    private static final Deque<Copy> NO_COPIES = new ArrayDeque<>(0);
+    private static final Queue<Page> NO_PAGES = new ArrayDeque<>(0);
+
     private final String client;
-    private final Deque<Copy> front = new ArrayDeque<>(2);
-    private final Deque<Page> pages = new ArrayDeque<>(0);
-    private final List<Copy> back = new ArrayList<>(0);
+
+    // The four parts of the queue, in order.
+    private Deque<Copy> unpacked = NO_COPIES;
+    private Queue<Copy> front = NO_COPIES;
+    private Queue<Page> pages = NO_PAGES;
+    private Queue<Copy> back = NO_COPIES;
+
     private long firstPage;
     private long pageBytes;
     private int size;
@@ -44,72 +54,122 @@ final class CopyQueue {
         this.client = client;
     }
 
+    /** Returns the first copies, as far as they are objects that can have payloads. */
+    Queue<Copy> unpacked() {
+        return unpacked;
+    }
+
+    /** Turns at most this many of the first copies into objects. {@link #unpacked} must be empty. */
+    void unpack(long limit) {
+        refillFront();
+        while (unpacked.size() < limit && !front.isEmpty()) {
+            ownUnpacked().add(front.remove());
+        }
+    }
+
+    /** Packs all objects. No copy may have a payload, or be waiting for one. */
+    void pack() {
+        if (!unpacked.isEmpty() || front.isEmpty()) {
+            front = packed(front());
+        }
+        unpacked = NO_COPIES;
+    }
+
+    private Deque<Copy> ownUnpacked() {
+        if (unpacked.isEmpty()) {
+            unpacked = new ArrayDeque<>(2);
+        }
+        return unpacked;
+    }
+
+    private Queue<Copy> packed(Collection<Copy> copies) {
+        return copies.isEmpty() ? NO_COPIES : new PackedCopies(client, copies);
+    }
+
+    private Queue<Copy> appended(Queue<Copy> part, Copy copy) {
+        if (part.isEmpty()) {
+            return packed(List.of(copy));
+        }
+        part.add(copy);
+        return part;
+    }
+
     /** Fills an empty queue with stored copies. */
     void restore(List<Copy> first, long numberOfFirstPage, List<Page> middle, List<Copy> last) {
-        front.addAll(first);
+        front = packed(first);
         firstPage = numberOfFirstPage;
         middle.forEach(this::add);
-        back.addAll(last);
+        back = packed(last);
         size = first.size() + middle.stream().mapToInt(Page::size).sum() + last.size();
     }
 
     /** Returns whether the next added copy can join the front of the queue, where it may keep its payload. */
     boolean hasSpaceInFront() {
-        return pages.isEmpty() && back.isEmpty() && front.size() < MAX_FRONT;
+        return size == unpacked.size() && size < MAX_FRONT;
     }
 
     void add(Copy copy) {
-        size++;
-        if (hasSpaceInFront() && (copy.message != null || front.size() < PAGE_SIZE)) {
-            front.add(copy);
-            return;
+        if (hasSpaceInFront() && (copy.message != null || (size > 0 && size < PAGE_SIZE))) {
+            ownUnpacked().add(copy);
+        } else if (pages.isEmpty() && back.isEmpty() && size < PAGE_SIZE) {
+            front = appended(front, copy);
+        } else {
+            back = appended(back, copy);
         }
-        back.add(copy);
+        size++;
         if (back.size() >= PAGE_SIZE) {
             add(Page.of(back));
-            back.clear();
+            back = NO_COPIES;
         }
     }
 
     private void add(Page page) {
+        if (pages.isEmpty()) {
+            pages = new ArrayDeque<>(1);
+        }
         pages.add(page);
         pageBytes += page.framed().length;
     }
 
     @Nullable
     Copy peek() {
-        while (front.isEmpty() && size > 0) {
+        refillFront();
+        return (unpacked.isEmpty() ? front : unpacked).peek();
+    }
+
+    private void refillFront() {
+        while (unpacked.isEmpty() && front.isEmpty() && size > 0) {
             Page page = pages.poll();
             if (page == null) {
-                front.addAll(back);
-                back.clear();
+                front = back;
+                back = NO_COPIES;
             } else {
                 firstPage++;
                 pageBytes -= page.framed().length;
-                front.addAll(page.copies(client));
+                front = packed(page.copies(client));
             }
         }
-        return front.peek();
     }
 
     /** Removes the copy that {@link #peek} has returned. */
     Copy remove() {
         size--;
         headIndex++;
-        return front.remove();
+        return (unpacked.isEmpty() ? front : unpacked).remove();
     }
 
     /** Empties the queue, and returns all its copies in order, encoded as pages. The caller may modify the list. */
     List<Page> removeAll() {
         List<Page> removed = new ArrayList<>(pages);
         if (size > 0) {
-            removed.add(0, Page.of(front));
+            removed.add(0, Page.of(front()));
             removed.add(Page.of(back));
         }
         firstPage += pages.size();
-        front.clear();
-        pages.clear();
-        back.clear();
+        front = NO_COPIES;
+        unpacked = NO_COPIES;
+        pages = NO_PAGES;
+        back = NO_COPIES;
         pageBytes = 0;
         size = 0;
         return removed;
@@ -117,13 +177,13 @@ final class CopyQueue {
 
     /** Returns whether only one copy is left in the front, so that a page must be decoded after that copy. */
     boolean isAtEndOfPage() {
-        return front.size() == 1 && !pages.isEmpty();
+        return unpacked.size() + front.size() == 1 && !pages.isEmpty();
     }
 
     void addFirst(Copy copy) {
         size++;
         headIndex--;
-        front.addFirst(copy);
+        ownUnpacked().addFirst(copy);
     }
 
     /**
@@ -131,7 +191,8 @@ final class CopyQueue {
      * selected pages are decoded, and none after a page that is still selected afterwards.
      */
     void redirect(Predicate<Page> selected, Consumer<Copy> action) {
-        front.forEach(action);
+        unpacked.forEach(action);
+        front = redirected(front, action);
         boolean continues = true;
         for (int left = pages.size(); left > 0; left--) {
             Page page = pages.remove();
@@ -144,11 +205,18 @@ final class CopyQueue {
             }
             add(page);
         }
-        back.forEach(action);
+        back = redirected(back, action);
+    }
+
+    private Queue<Copy> redirected(Queue<Copy> part, Consumer<Copy> action) {
+        List<Copy> copies = new ArrayList<>(part);
+        copies.forEach(action);
+        return packed(copies);
     }
 
     Stream<Page> toPages() {
-        return Stream.of(List.of(Page.of(front)), pages, List.of(Page.of(back))).flatMap(Collection::stream);
+        return Stream.of(List.of(Page.of(front())), pages, List.of(Page.of(back)))
+                .flatMap(Collection::stream);
     }
 
     int size() {
@@ -157,11 +225,19 @@ final class CopyQueue {
 
     /** Estimates the memory of the queue in bytes, without payloads. */
     long bytes() {
-        return pageBytes + (long) COPY_BYTES * (front.size() + back.size());
+        return pageBytes + bytes(unpacked) + bytes(front) + bytes(back);
+    }
+
+    private static long bytes(Queue<Copy> part) {
+        return !part.isEmpty() && part instanceof PackedCopies packed
+                ? packed.bytes()
+                : (long) COPY_BYTES * part.size();
     }
 
     Collection<Copy> front() {
-        return front;
+        List<Copy> copies = new ArrayList<>(unpacked);
+        copies.addAll(front);
+        return copies;
     }
 
     /** Returns the number of the first page. Pages are numbered consecutively, and no number is used twice. */

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class LongestQueues {
 
     private static final int SIGNIFICANT_BITS = 6;
+
+    /** Shorter queues count as empty, because their entries here would take more memory than their copies. */
+    private static final int MIN_LENGTH = 8;
+
     private static final Comparator<Outbox> BY_LENGTH =
             Comparator.<Outbox>comparingInt(outbox -> outbox.roundedLength).thenComparing(outbox -> outbox.client);
 
@@ -28,7 +32,7 @@ final class LongestQueues {
     void update(Outbox outbox) {
         int length = outbox.waiting.size();
         int ignoredBits = Math.max(0, Integer.SIZE - Integer.numberOfLeadingZeros(length) - SIGNIFICANT_BITS);
-        int rounded = length >> ignoredBits << ignoredBits;
+        int rounded = length < MIN_LENGTH ? 0 : length >> ignoredBits << ignoredBits;
         if (rounded == outbox.roundedLength) {
             return;
         }

@@ -6,8 +6,10 @@ import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.mqtt.DropReason;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -38,13 +40,13 @@ public final class Outbox {
         void whenStored(Runnable task);
     }
 
+    /** The parts that an outbox needs only while it has a connection, a placeholder, or a load under way. */
+    private record Buffers(Payloads payloads, Qos0Queue qos0, List<Placeholder> placeholders) {}
+
     final String client;
     final Progress progress;
-    final Qos0Queue qos0;
     final CopyQueue waiting;
     final SendWindow window = new SendWindow();
-    final List<Placeholder> placeholders = new ArrayList<>(0);
-    final Payloads payloads;
     final LossReport losses = new LossReport();
 
     /** The placeholders with which the outbox was decoded, until {@link Placeholder#takeStored} is called. */
@@ -91,24 +93,61 @@ public final class Outbox {
     /** Null while the client is offline. */
     private @Nullable Transmitter transmitter;
 
+    private @Nullable Buffers buffers;
     private int countedInFlight;
     private int countedWaiting;
 
-    Outbox(String client, Progress progress, Outboxes outboxes, QueueLimits limits, Payloads payloads, Events events) {
+    Outbox(String client, Progress progress, Outboxes outboxes, QueueLimits limits, Events events) {
         this.client = client;
         this.progress = progress;
         this.outboxes = outboxes;
         this.limits = limits;
-        this.payloads = payloads;
         this.events = events;
-        this.qos0 = new Qos0Queue(payloads);
         this.waiting = new CopyQueue(client);
+    }
+
+    private Buffers buffers() {
+        if (buffers == null) {
+            Payloads payloads = outboxes.newPayloads(user);
+            buffers = new Buffers(payloads, new Qos0Queue(payloads), new ArrayList<>(0));
+        }
+        return buffers;
+    }
+
+    Payloads payloads() {
+        return buffers().payloads;
+    }
+
+    Qos0Queue qos0() {
+        return buffers().qos0;
+    }
+
+    private int qos0Size() {
+        return buffers == null ? 0 : buffers.qos0.size();
+    }
+
+    List<Placeholder> placeholders() {
+        return buffers == null ? Collections.emptyList() : buffers.placeholders;
+    }
+
+    void add(Placeholder placeholder) {
+        buffers().placeholders.add(placeholder);
+    }
+
+    /** Frees the memory that an offline session does not need. A load that is under way still refers to its copies. */
+    private void shrinkIfOffline() {
+        if (!isConnected() && buffers != null && !buffers.payloads.isLoading()) {
+            waiting.pack();
+            window.shrink();
+            if (placeholders().isEmpty()) {
+                buffers = null;
+            }
+        }
     }
 
     /** Begins to charge the outbox's memory to a user. The user of a stored outbox is known only after decoding. */
     void chargeTo(@Nullable String owner) {
         user = owner;
-        payloads.chargeTo(owner);
         account();
     }
 
@@ -140,12 +179,12 @@ public final class Outbox {
         }
         transmitter.close();
         transmitter = null;
-        while (qos0.size() > 0) {
-            countDrop(qos0.remove(), DropReason.OFFLINE);
+        while (qos0Size() > 0) {
+            countDrop(qos0().remove(), DropReason.OFFLINE);
         }
-        window.copies().forEach(payloads::free);
-        waiting.front().forEach(payloads::free);
-        placeholders.forEach(Placeholder::unload);
+        window.copies().forEach(payloads()::free);
+        waiting.unpacked().forEach(payloads()::free);
+        placeholders().forEach(Placeholder::unload);
         account();
     }
 
@@ -170,8 +209,8 @@ public final class Outbox {
         if (copy.recipient.qos() == 0) {
             offerQos0(copy, message);
         } else if (limits.makeSpace(this, copy, now)) {
-            if (isConnected() && payloads.hasSpaceFor(copy) && waiting.hasSpaceInFront()) {
-                payloads.keep(copy, message);
+            if (isConnected() && payloads().hasSpaceFor(copy) && waiting.hasSpaceInFront()) {
+                payloads().keep(copy, message);
             }
             waiting.add(copy);
             markUnlisted();
@@ -183,7 +222,7 @@ public final class Outbox {
         if (!isConnected()) {
             countDrop(copy, DropReason.OFFLINE);
         } else if (limits.makeSpaceAtQos0(this, copy)) {
-            qos0.add(copy, message);
+            qos0().add(copy, message);
         }
     }
 
@@ -197,16 +236,24 @@ public final class Outbox {
             if (copy.recipient.qos() > 0) {
                 outboxes.needCursor(client);
                 waiting.addFirst(copy);
-                payloads.keep(copy, next.message());
+                payloads().keep(copy, next.message());
             } else {
-                qos0.addFirst(copy, next.message());
+                qos0().addFirst(copy, next.message());
             }
         }
         markChanged();
         // QoS 0 means at most once, so these copies wait until the stored placeholder no longer includes them.
         if (transmitter != null && hasNextQos0()) {
-            transmitter.holdUntilStored(qos0.head());
+            transmitter.holdUntilStored(qos0().head());
         }
+    }
+
+    /** Returns the next queued copies of QoS 1 and 2, as objects that can have payloads. */
+    Queue<Copy> nextToSend() {
+        if (waiting.size() > 0 && waiting.unpacked().isEmpty()) {
+            waiting.unpack(limits.copiesToUnpack(this));
+        }
+        return waiting.unpacked();
     }
 
     boolean mayWidenWindow() {
@@ -215,12 +262,16 @@ public final class Outbox {
 
     /** Returns whether a QoS 1 or 2 copy is queued and is not held back by a placeholder. */
     boolean hasNextWaiting() {
-        return waiting.size() > 0 && (placeholders.isEmpty() || waiting.headIndex < placeholders.get(0).waitingIndex);
+        return waiting.size() > 0
+                && (placeholders().isEmpty()
+                        || waiting.headIndex < placeholders().get(0).waitingIndex);
     }
 
     /** Returns whether a QoS 0 copy is queued and is not held back by a placeholder. */
     boolean hasNextQos0() {
-        return qos0.size() > 0 && (placeholders.isEmpty() || qos0.headIndex < placeholders.get(0).qos0Index);
+        return qos0Size() > 0
+                && (placeholders().isEmpty()
+                        || qos0().headIndex < placeholders().get(0).qos0Index);
     }
 
     /**
@@ -262,12 +313,12 @@ public final class Outbox {
             transmitter.pump(now);
             // A session that is catching up may still lack the neighborhoods and areas that select its retained
             // messages.
-            if (!placeholders.isEmpty()
+            if (!placeholders().isEmpty()
                     && !isCatchingUp()
                     && !hasNextWaiting()
                     && !hasNextQos0()
                     && window.nextDue() == null) {
-                placeholders.get(0).reachedHead();
+                placeholders().get(0).reachedHead();
             }
         }
         account();
@@ -275,8 +326,9 @@ public final class Outbox {
 
     /** Reports the current size of the queues to {@link QueueLimits}, and to the edge's totals. */
     void account() {
+        shrinkIfOffline();
         limits.charge(this);
-        int queued = waiting.size() + qos0.size();
+        int queued = waiting.size() + qos0Size();
         outboxes.addToBacklog(window.size() - countedInFlight, queued - countedWaiting);
         countedInFlight = window.size();
         countedWaiting = queued;
@@ -284,7 +336,9 @@ public final class Outbox {
 
     /** Ends a copy of QoS 1 or 2 that the caller has removed from the queue or the send window. */
     void finish(Copy copy) {
-        payloads.free(copy);
+        if (copy.message != null) {
+            payloads().free(copy);
+        }
         copy.state = Copy.State.DONE;
         markCopyRemoved();
     }
@@ -335,7 +389,7 @@ public final class Outbox {
      */
     List<Page> clear(Consumer<Copy> sentAtQos2) {
         disconnected();
-        List.copyOf(placeholders).forEach(Placeholder::release);
+        List.copyOf(placeholders()).forEach(Placeholder::release);
         List<Copy> inFlight = new ArrayList<>();
         for (Copy copy : List.copyOf(window.copies())) {
             window.remove(copy);
@@ -364,7 +418,7 @@ public final class Outbox {
     }
 
     Outboxes.Backlog backlog() {
-        return new Outboxes.Backlog(window.size(), waiting.size() + qos0.size());
+        return new Outboxes.Backlog(window.size(), waiting.size() + qos0Size());
     }
 
     /**
@@ -392,8 +446,8 @@ public final class Outbox {
         Copy oldest = oldest();
         return needsOwnOffset()
                 || losses.count() > 0
-                || (!placeholders.isEmpty()
-                        && placeholders.stream()
+                || (!placeholders().isEmpty()
+                        && placeholders().stream()
                                 .anyMatch(each -> each.toRecord().isPresent()))
                 || (oldest != null && oldest.round != outboxes.round());
     }

@@ -91,6 +91,7 @@ public final class Outboxes {
     private final OrphanedCopies orphans;
     private final LastDrops drops = new LastDrops();
     private final DropLog log = new DropLog();
+    private Watermarks lastRestored = new Watermarks();
     private int round;
     private long gaps;
     private long inFlight;
@@ -122,7 +123,17 @@ public final class Outboxes {
 
     /** Creates an empty outbox, which gets no copies until it is {@linkplain #add added}. */
     Outbox newOutbox(String client, Progress progress) {
-        return new Outbox(client, progress, this, limits, new Payloads(payloads, loader), events);
+        return new Outbox(client, progress, this, limits, events);
+    }
+
+    /** Creates the progress of a restored session. Most sessions are restored with the watermarks of one checkpoint. */
+    Progress restoredProgress(EdgeId edge, long offset, Watermarks seen) {
+        lastRestored = seen.sharedWith(lastRestored);
+        return new Progress(edge, offset, lastRestored);
+    }
+
+    Payloads newPayloads(@Nullable String user) {
+        return new Payloads(payloads, loader, user);
     }
 
     Transmitter newTransmitter(Outbox outbox, Link link, Outbox.@Nullable Storage storage, long now) {

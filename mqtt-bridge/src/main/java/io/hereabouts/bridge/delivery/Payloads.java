@@ -26,18 +26,14 @@ final class Payloads {
 
     private final SharedBudget budget;
     private final MessageLoader loader;
-    private @Nullable String user;
+    private final @Nullable String user;
     private long keptBytes;
     private boolean loading;
 
-    Payloads(SharedBudget budget, MessageLoader loader) {
+    Payloads(SharedBudget budget, MessageLoader loader, @Nullable String user) {
+        this.user = user;
         this.budget = budget;
         this.loader = loader;
-    }
-
-    /** Selects the user's share of the budget. Must be called before any memory is charged. */
-    void chargeTo(@Nullable String owner) {
-        user = owner;
     }
 
     /** Returns the bytes that are left in the user's share; negative if the user exceeds it. */

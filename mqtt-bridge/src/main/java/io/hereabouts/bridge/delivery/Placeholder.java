@@ -57,10 +57,10 @@ public final class Placeholder {
         this.outboxes = outboxes;
         this.outbox = outbox;
         this.waiting = outbox.waiting;
-        this.payloads = outbox.payloads;
+        this.payloads = outbox.payloads();
         this.sender = sender;
         this.waitingIndex = waiting.headIndex + waiting.size();
-        this.qos0Index = outbox.qos0.headIndex + outbox.qos0.size();
+        this.qos0Index = outbox.qos0().headIndex + outbox.qos0().size();
     }
 
     /** Appends a placeholder to the client's queues. Returns null if the client has no session. */
@@ -70,7 +70,7 @@ public final class Placeholder {
             return null;
         }
         var placeholder = new Placeholder(outboxes, outbox, sender);
-        outbox.placeholders.add(placeholder);
+        outbox.add(placeholder);
         return placeholder;
     }
 
@@ -121,7 +121,7 @@ public final class Placeholder {
     public boolean reserve(int messages, int qos) {
         long bytes = OVERHEAD_BYTES + MESSAGE_BYTES * messages;
         boolean isFirstAndShort =
-                outbox.placeholders.size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
+                outbox.placeholders().size() == 1 && chargedBytes == 0 && messages <= CopyQueue.PAGE_SIZE;
         if (!isFirstAndShort && bytes > payloads.available()) {
             for (int i = 0; i < messages; i++) {
                 outboxes.dropped(outbox.client, qos, DropReason.CLIENT_QUEUE_FULL);
@@ -168,7 +168,7 @@ public final class Placeholder {
             // The placeholder is moved to the head of both queues. A full queue may have dropped copies behind the
             // placeholder, and the index of its head is then beyond the placeholder's index.
             waitingIndex = waiting.headIndex;
-            qos0Index = outbox.qos0.headIndex;
+            qos0Index = outbox.qos0().headIndex;
             outbox.insertAtHead(batch);
         }
     }
@@ -182,7 +182,7 @@ public final class Placeholder {
 
     void release() {
         open = false;
-        outbox.placeholders.remove(this);
+        outbox.placeholders().remove(this);
         charge(-chargedBytes);
     }
 }

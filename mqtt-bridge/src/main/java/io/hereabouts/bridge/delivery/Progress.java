@@ -35,7 +35,7 @@ final class Progress {
      * The highest offset in each partition of {@code publications} that the session has processed, for deduplication.
      * These offsets advance only while the session is catching up. Null if the session is new, and was not restored.
      */
-    final @Nullable Watermarks seen;
+    private @Nullable Watermarks seen;
 
     /**
      * The value that {@link #seen} had when the session was restored. Null if the session is new, and was not restored.
@@ -64,7 +64,7 @@ final class Progress {
         this.edge = edge;
         this.offset = offset;
         this.seen = seen;
-        this.restored = seen == null ? null : seen.copy();
+        this.restored = seen;
         this.catchingUp = seen != null;
     }
 
@@ -76,6 +76,10 @@ final class Progress {
     boolean accept(Routed routed) {
         if (routed.ref().offset() < nextOffset()) {
             return false;
+        }
+        if (catchingUp && seen != null && seen.equals(restored)) {
+            // Many sessions share their restored watermarks.
+            seen = seen.copy();
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
     }

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.delivery;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The FIFO queue of the QoS 0 copies that have yet to be sent to one client. These copies are never stored or loaded
@@ -13,8 +12,7 @@ final class Qos0Queue {
 
     private final Payloads payloads;
 
-    /** Null until the first copy arrives, which saves memory for each idle session. */
-    private @Nullable Deque<Copy> copies;
+    private final Deque<Copy> copies = new ArrayDeque<>(2);
 
     private long bytes;
 
@@ -27,25 +25,25 @@ final class Qos0Queue {
 
     void add(Copy copy, Message message) {
         copy.message = message;
-        copies().add(copy);
+        copies.add(copy);
         charge(copy.ref.loadedBytes());
     }
 
     void addFirst(Copy copy, Message message) {
         copy.message = message;
-        copies().addFirst(copy);
+        copies.addFirst(copy);
         headIndex--;
         charge(copy.ref.loadedBytes());
     }
 
     /** Returns the oldest copy. The queue must not be empty. */
     Copy head() {
-        return copies().element();
+        return copies.element();
     }
 
     /** Removes and returns the {@link #head}, which keeps its payload. */
     Copy remove() {
-        Copy copy = copies().remove();
+        Copy copy = copies.remove();
         headIndex++;
         charge(-copy.ref.loadedBytes());
         return copy;
@@ -62,13 +60,6 @@ final class Qos0Queue {
     }
 
     int size() {
-        return copies == null ? 0 : copies.size();
-    }
-
-    private Deque<Copy> copies() {
-        if (copies == null) {
-            copies = new ArrayDeque<>(2);
-        }
-        return copies;
+        return copies.size();
     }
 }

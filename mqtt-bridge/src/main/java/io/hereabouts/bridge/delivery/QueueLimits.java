@@ -20,6 +20,8 @@ final class QueueLimits {
     /** The number of copies that each send window may have without being charged for them. */
     private static final int OWN_IN_FLIGHT = 4;
 
+    private static final int MIN_UNPACKED = 32;
+
     /** The memory for unacknowledged copies, which a session keeps even while it is offline. */
     private final SharedBudget windows = new SharedBudget(HeapPlan.SEND_WINDOWS.bytes());
 
@@ -62,14 +64,19 @@ final class QueueLimits {
         return outbox.window.size() < OWN_IN_FLIGHT || windows.available(outbox.user) > 0;
     }
 
+    /** Returns how many queued copies may become objects. They take at most half of the memory that is left. */
+    long copiesToUnpack(Outbox outbox) {
+        return Math.max(MIN_UNPACKED, budget.available(outbox.user) / 2 / CopyQueue.COPY_BYTES);
+    }
+
     /** Makes space for a new copy of QoS 0, like {@link #makeSpace}. */
     boolean makeSpaceAtQos0(Outbox outbox, Copy copy) {
-        while (outbox.qos0.overflowsWith(copy, maxQos0Bytes)) {
+        while (outbox.qos0().overflowsWith(copy, maxQos0Bytes)) {
             if (!discardsOldest) {
                 outbox.overflowed(copy);
                 return false;
             }
-            outbox.overflowed(outbox.qos0.remove());
+            outbox.overflowed(outbox.qos0().remove());
         }
         return true;
     }
@@ -79,11 +86,10 @@ final class QueueLimits {
      * either older copies or the new copy. Returns false if the new copy was dropped.
      */
     boolean makeSpace(Outbox outbox, Copy copy, long now) {
-        Copy oldest = outbox.waiting.peek();
-        if (oldest == null || (outbox.size() < maxMessages && findMemory(outbox, now))) {
+        if (outbox.waiting.size() == 0 || (outbox.size() < maxMessages && findMemory(outbox, now))) {
             return true;
         }
-        if (discardsOldest || whyUndeliverable(oldest, now) != null) {
+        if (discardsOldest || whyUndeliverable(Objects.requireNonNull(outbox.waiting.peek()), now) != null) {
             dropOldest(outbox, now);
             return true;
         }

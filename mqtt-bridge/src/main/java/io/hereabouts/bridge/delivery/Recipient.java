@@ -50,6 +50,10 @@ public record Recipient(
                 new CopyForm(topicPrefix, redacted ? List.of() : names(), events, redacted));
     }
 
+    Recipient withClient(String other) {
+        return new Recipient(other, qos, subscriptionIdentifiers, retain, group, form);
+    }
+
     /** Returns the names that the client gave the matching subscriptions. */
     public List<Constraint.Name> names() {
         return form.names();

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,9 +17,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendWindow {
 
-    private final Map<Integer, Copy> inFlight = new LinkedHashMap<>(2);
-    private final Deque<Copy> due = new ArrayDeque<>(0);
+    private Map<Integer, Copy> inFlight = Collections.emptyMap();
+    private @Nullable Deque<Copy> due;
     private int lastPacketId = Character.MAX_VALUE;
+
+    /** Allocates the collections, which an idle session does without. Returns the schedule. */
+    private Deque<Copy> open() {
+        if (due == null) {
+            inFlight = new LinkedHashMap<>(2);
+            due = new ArrayDeque<>(0);
+        }
+        return due;
+    }
+
+    /** Frees the collections if the window is empty. */
+    void shrink() {
+        if (inFlight.isEmpty()) {
+            inFlight = Collections.emptyMap();
+            due = null;
+        }
+    }
 
     /** Adds a copy to the window, and assigns it an unused packet id. */
     void admit(Copy copy) {
@@ -40,6 +58,7 @@ final class SendWindow {
     private void put(Copy copy, int packetId, Copy.State state) {
         copy.packetId = (char) packetId;
         copy.state = state;
+        open();
         inFlight.put(packetId, copy);
     }
 
@@ -57,27 +76,28 @@ final class SendWindow {
     void schedule(Copy copy) {
         cancel(copy);
         copy.due = true;
-        due.add(copy);
+        open().add(copy);
     }
 
     /** Schedules all copies for resending, as MQTT requires when a client reconnects (MQTT 5.0 §4.4). */
     void scheduleAll() {
-        due.clear();
-        due.addAll(inFlight.values());
-        due.forEach(copy -> copy.due = true);
+        Deque<Copy> all = open();
+        all.clear();
+        all.addAll(inFlight.values());
+        all.forEach(copy -> copy.due = true);
     }
 
     /** Removes the copy's next packet from the schedule. */
     void cancel(Copy copy) {
         if (copy.due) {
             copy.due = false;
-            due.remove(copy);
+            open().remove(copy);
         }
     }
 
     @Nullable
     Copy nextDue() {
-        return due.peek();
+        return due == null ? null : due.peek();
     }
 
     Collection<Copy> copies() {

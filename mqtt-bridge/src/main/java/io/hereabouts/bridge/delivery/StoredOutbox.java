@@ -58,7 +58,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             back.needs().forEach(need);
         }
         List<StoredPlaceholder> placeholders = new ArrayList<>(0);
-        for (Placeholder placeholder : outbox.placeholders) {
+        for (Placeholder placeholder : outbox.placeholders()) {
             placeholder.toRecord().ifPresent(placeholders::add);
         }
         outbox.changed = false;
@@ -157,11 +157,10 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
     Outbox restore(String client, @Nullable LogPosition checkpoint, Outboxes all) throws UndecodableException {
         EdgeId edge = EdgeId.of(queue.getEdge());
         Watermarks seen = Watermarks.of(queue.getWatermarks());
-        Progress progress = new Progress(edge, queue.getOffset(), seen);
         boolean follows = !queue.getLagging() || queue.getFollowsCheckpoint();
-        if (follows && checkpoint != null && checkpoint.offset() > queue.getOffset()) {
-            progress = new Progress(edge, checkpoint.offset(), seen.merged(checkpoint.watermarks()));
-        }
+        Progress progress = follows && checkpoint != null && checkpoint.offset() > queue.getOffset()
+                ? all.restoredProgress(edge, checkpoint.offset(), seen.merged(checkpoint.watermarks()))
+                : all.restoredProgress(edge, queue.getOffset(), seen);
         if (!queue.getLagging() && progress.offset > queue.getOffset()) {
             Outbox empty = all.newOutbox(client, progress);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());

@@ -52,7 +52,7 @@ final class Transmitter {
             long now) {
         this.outbox = outbox;
         this.window = outbox.window;
-        this.payloads = outbox.payloads;
+        this.payloads = outbox.payloads();
         this.losses = outbox.losses;
         this.link = link;
         this.storage = storage;
@@ -93,7 +93,7 @@ final class Transmitter {
      */
     private boolean admit(long now) {
         CopyQueue waiting = outbox.waiting;
-        Copy copy = waiting.peek();
+        Copy copy = outbox.nextToSend().peek();
         if (copy == null || !outbox.hasNextWaiting() || window.size() >= maxInFlight) {
             return false;
         }
@@ -168,10 +168,12 @@ final class Transmitter {
     }
 
     private boolean sendQos0(long now) {
-        if (!outbox.hasNextQos0() || outbox.qos0.head().storing || !writer.hasMemoryOrRetry(outbox.qos0.head())) {
+        if (!outbox.hasNextQos0()
+                || outbox.qos0().head().storing
+                || !writer.hasMemoryOrRetry(outbox.qos0().head())) {
             return false;
         }
-        Copy copy = outbox.qos0.remove();
+        Copy copy = outbox.qos0().remove();
         DropReason failure = send(copy, now);
         if (failure == null) {
             packets.delivered(copy);
@@ -220,7 +222,7 @@ final class Transmitter {
     private void loadNext() {
         if (!payloads.isLoading()) {
             Stream<Copy> due = window.copies().stream().filter(copy -> copy.due);
-            payloads.load(Stream.concat(due, outbox.waiting.front().stream()), outbox::isConnected, outbox::resume);
+            payloads.load(Stream.concat(due, outbox.nextToSend().stream()), outbox::isConnected, outbox::resume);
         }
     }
 

@@ -111,9 +111,22 @@ public final class Watermarks {
         if (!isNew(at, leaderEpoch, offset)) {
             return false;
         }
-        leaderEpochs[at] = leaderEpoch;
+        if (leaderEpochs[at] != leaderEpoch) {
+            leaderEpochs = leaderEpochs.clone();
+            leaderEpochs[at] = leaderEpoch;
+        }
         offsets[at] = offset;
         return true;
+    }
+
+    /** Returns equal watermarks that share as much memory as possible with {@code other}. Neither may change later. */
+    Watermarks sharedWith(Watermarks other) {
+        if (!Arrays.equals(sources, other.sources) || !Arrays.equals(leaderEpochs, other.leaderEpochs)) {
+            return this;
+        }
+        sources = other.sources;
+        leaderEpochs = other.leaderEpochs;
+        return Arrays.equals(offsets, other.offsets) ? other : this;
     }
 
     public Watermarks copy() {
@@ -123,8 +136,9 @@ public final class Watermarks {
     /** Returns new watermarks that have, for each partition, the later position of this object and {@code other}. */
     Watermarks merged(Watermarks other) {
         Watermarks merged = new Watermarks();
-        merged.sources = sources.clone();
-        merged.leaderEpochs = leaderEpochs.clone();
+        // These two arrays can be shared, because they are replaced and never changed.
+        merged.sources = sources;
+        merged.leaderEpochs = leaderEpochs;
         merged.offsets = offsets.clone();
         for (int i = 0; i < other.sources.length; i++) {
             merged.advance(other.sources[i], other.leaderEpochs[i], other.offsets[i]);

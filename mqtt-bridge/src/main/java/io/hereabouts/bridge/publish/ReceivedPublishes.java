@@ -2,15 +2,13 @@ package io.hereabouts.bridge.publish;
 
 import io.hereabouts.schemas.avro.ReceivedPublish;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +23,18 @@ import org.jspecify.annotations.Nullable;
  * may not be in Kafka. {@link #lookUp} must then find out, before the client may send the PUBLISH again. Thread-safe.
  */
 public final class ReceivedPublishes {
+
+    /** The session that has received the packets. Its methods are called on any thread. */
+    public interface Owner {
+        /** Runs the task after Kafka has stored the present state of the session. Tasks run in order. */
+        void whenStored(Runnable task);
+
+        /** Returns a recent log append time, in milliseconds since 1970. */
+        long kafkaTime();
+
+        /** Returns whether memory for sessions is left. */
+        boolean hasMemory();
+    }
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -76,10 +86,8 @@ public final class ReceivedPublishes {
     /** The number of packet ids that a session may keep even if the memory for sessions is full. */
     private static final int GUARANTEED_PACKET_IDS = 4;
 
-    private final LongSupplier kafkaTime;
-    private final BooleanSupplier hasMemory;
-    private final Executor whenStored;
-    private final Map<Integer, Entry> byPacketId = new LinkedHashMap<>(2);
+    private final Owner owner;
+    private Map<Integer, Entry> byPacketId = Collections.emptyMap();
     private CompletableFuture<Void> lastRelease = DONE;
     private boolean persistent;
     private boolean frozen;
@@ -87,17 +95,10 @@ public final class ReceivedPublishes {
 
     /**
      * @param stored the result of {@link #toList} when the session was last stored
-     * @param whenStored runs each task after Kafka has stored the session in the state that it had when the task was
-     *     submitted. Tasks run in order.
-     * @param kafkaTime returns a recent log append time, in milliseconds since 1970; called on any thread
-     * @param hasMemory tells whether memory for sessions is left; called on any thread
      */
-    public ReceivedPublishes(
-            List<ReceivedPublish> stored, Executor whenStored, LongSupplier kafkaTime, BooleanSupplier hasMemory) {
-        this.hasMemory = hasMemory;
-        this.kafkaTime = kafkaTime;
-        this.whenStored = whenStored;
-        stored.forEach(each -> byPacketId.put(
+    public ReceivedPublishes(List<ReceivedPublish> stored, Owner owner) {
+        this.owner = owner;
+        stored.forEach(each -> put(
                 each.getPacketId(),
                 new Entry(
                         each.getPublicationId(),
@@ -106,6 +107,13 @@ public final class ReceivedPublishes {
                         each.getNotBefore(),
                         each.getWritten() ? DONE : null)));
         byPacketId.values().forEach(entry -> entry.isRestored = true);
+    }
+
+    private void put(int packetId, Entry entry) {
+        if (byPacketId.isEmpty()) {
+            byPacketId = new LinkedHashMap<>(2);
+        }
+        byPacketId.put(packetId, entry);
     }
 
     /**
@@ -122,7 +130,7 @@ public final class ReceivedPublishes {
         return !persistent
                 || byPacketId.size() < GUARANTEED_PACKET_IDS
                 || byPacketId.containsKey(packetId)
-                || hasMemory.getAsBoolean();
+                || owner.hasMemory();
     }
 
     /** Returns whether any publication is in doubt, so that a resent PUBLISH could not be answered correctly. */
@@ -191,9 +199,9 @@ public final class ReceivedPublishes {
         Entry before = byPacketId.get(packetId);
         String id = before == null ? freshId : before.publicationId;
         CompletableFuture<Void> written = new CompletableFuture<>();
-        byPacketId.put(packetId, new Entry(id, checksum, key, kafkaTime.getAsLong(), written));
+        put(packetId, new Entry(id, checksum, key, owner.kafkaTime(), written));
         if (persistent) {
-            whenStored.execute(() -> write(() -> write.apply(id), written));
+            owner.whenStored(() -> write(() -> write.apply(id), written));
         } else {
             write(() -> write.apply(id), written);
         }
@@ -226,6 +234,9 @@ public final class ReceivedPublishes {
      */
     public synchronized CompletableFuture<Void> release(int packetId) {
         Entry entry = byPacketId.remove(packetId);
+        if (byPacketId.isEmpty()) {
+            byPacketId = Collections.emptyMap();
+        }
         if (entry == null) {
             // An unknown packet id may come from a duplicate PUBREL. Its PUBCOMP must wait until the session is stored
             // without that id, just like the first PUBCOMP.
@@ -236,7 +247,7 @@ public final class ReceivedPublishes {
         }
         CompletableFuture<Void> stored = new CompletableFuture<>();
         lastRelease = stored;
-        whenStored.execute(() -> released(stored));
+        owner.whenStored(() -> released(stored));
         return stored;
     }
 

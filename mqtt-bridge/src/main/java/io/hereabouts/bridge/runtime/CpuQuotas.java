@@ -60,28 +60,40 @@ public final class CpuQuotas {
      *
      * @param user the authenticated user; null without a security file
      */
-    public synchronized Quota open(String client, @Nullable String user) {
-        String owner = user == null ? client : user;
+    public Quota open(String client, @Nullable String user) {
+        return new Quota(user == null ? client : user);
+    }
+
+    private synchronized Bucket bucketOf(String owner) {
         Bucket bucket = buckets.get(owner);
         if (bucket == null) {
             bucket = new Bucket();
             buckets.put(owner, bucket);
         }
-        return new Quota(bucket);
+        return bucket;
     }
 
     /** The CPU quota of one client. Only one thread at a time may use it. */
     public final class Quota {
 
-        private final Bucket bucket;
+        private final String owner;
+        private @Nullable Bucket bucket;
         private long allowance = MAX_SAVED;
         private long startedAt;
 
         /** The time beyond the allowance that this client has used since the user's bucket became empty. */
         private long overdraft;
 
-        private Quota(Bucket bucket) {
-            this.bucket = bucket;
+        private Quota(String owner) {
+            this.owner = owner;
+        }
+
+        /** Returns the bucket, which most clients never need, and which would outlive their connections. */
+        private Bucket bucket() {
+            if (bucket == null) {
+                bucket = bucketOf(owner);
+            }
+            return bucket;
         }
 
         /** Adds the CPU time that one message earns to the client's allowance. */
@@ -93,7 +105,7 @@ public final class CpuQuotas {
 
         /** Adds CPU time to the user's bucket, unless another client of that user has done so for the same message. */
         public void earnForUser(long messageNumber, long nanos) {
-            bucket.addOnce(messageNumber, nanos);
+            bucket().addOnce(messageNumber, nanos);
         }
 
         /**
@@ -103,7 +115,7 @@ public final class CpuQuotas {
          * @param estimate the maximum CPU time of the work, in nanoseconds; 0 if it is unknown
          */
         public boolean tryStart(long estimate) {
-            if (overdraft + estimate > allowance + MAX_OVERDRAFT && !bucket.take(0)) {
+            if (overdraft + estimate > allowance + MAX_OVERDRAFT && !bucket().take(0)) {
                 return false;
             }
             startedAt = cpuClock.getAsLong();
@@ -114,7 +126,7 @@ public final class CpuQuotas {
         public void stop() {
             allowance -= cpuClock.getAsLong() - startedAt;
             if (allowance < 0) {
-                overdraft = bucket.take(-allowance) ? 0 : overdraft - allowance;
+                overdraft = bucket().take(-allowance) ? 0 : overdraft - allowance;
                 allowance = 0;
             }
         }

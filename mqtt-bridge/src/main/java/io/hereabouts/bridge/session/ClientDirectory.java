@@ -73,7 +73,14 @@ public final class ClientDirectory {
     }
 
     void connected(String client, ClientConnection.Remote remote, boolean sessionPresent) {
-        change(new Entry(client, true, remote), sessionPresent ? "session=resumed" : "session=new");
+        // The entry outlives the connection, so it keeps the user name that the session already has in memory.
+        String user = find(client)
+                .map(before -> before.remote().user())
+                .filter(remote.user()::equals)
+                .orElse(remote.user());
+        change(
+                new Entry(client, true, new ClientConnection.Remote(user, remote.address(), remote.protocol())),
+                sessionPresent ? "session=resumed" : "session=new");
     }
 
     void disconnected(String client, boolean normal) {

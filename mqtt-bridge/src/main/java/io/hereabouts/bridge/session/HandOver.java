@@ -92,7 +92,10 @@ final class HandOver {
             return existing;
         }
         OwnClaim own = new OwnClaim(
-                client, claims.nextId(), new SessionClaim(peers.self().value(), user, cleanStart, adopts), driver);
+                peers.registry().deduplicate(client),
+                claims.nextId(),
+                new SessionClaim(peers.self().value(), user, cleanStart, adopts),
+                driver);
         claims.add(own);
         writer.changed(own);
         return own;
@@ -178,6 +181,9 @@ final class HandOver {
                 return;
             }
             own.apply(Transition.CONFIRM);
+            // One object is enough for the three equal claims.
+            own.claim = stored.claim();
+            own.written.claim = own.claim;
             acquiring.put(client, monotonic.millis() + RELEASE_TIMEOUT_MILLIS);
         }
         if (own.state() != SessionState.RELEASING && (stored == null || successor(stored) != null)) {

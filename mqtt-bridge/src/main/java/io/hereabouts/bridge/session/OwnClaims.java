@@ -3,6 +3,7 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
@@ -42,6 +43,12 @@ final class OwnClaims {
     @Nullable
     OwnClaim get(String client) {
         return byClient.get(client);
+    }
+
+    /** Returns an equal key, which shares its strings with the claim if that claim is of this edge. */
+    SessionKey deduplicate(SessionKey key) {
+        OwnClaim own = get(key.client());
+        return own != null && own.id.equals(key.claim()) ? own.key(key.part()) : key;
     }
 
     Optional<Session> session(String client) {

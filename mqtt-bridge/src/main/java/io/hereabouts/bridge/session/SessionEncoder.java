@@ -14,7 +14,6 @@ import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
-import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -23,7 +22,9 @@ import io.hereabouts.schemas.record.Framing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,13 @@ final class SessionEncoder {
     private final Events events;
     private final Wills wills;
     private final StoredSessions registry;
+
+    /**
+     * The records of subscriptions and admissions that are written but not yet read back, by the name of their part.
+     * All earlier records are in the {@link #registry}, so no session needs a second copy of them. An empty array
+     * stands for a tombstone.
+     */
+    private final Map<OwnClaim, Map<String, byte[]>> unconfirmed = new HashMap<>();
 
     SessionEncoder(
             ClientTable sessions,
@@ -66,13 +74,21 @@ final class SessionEncoder {
         if (stored.hasCursor()) {
             written.cursor = stored.cursor().getQueue() == null ? Cursor.WILLS_ONLY : Cursor.EMPTY_QUEUE;
         }
+        Map<String, Object> parts = new HashMap<>();
         for (SessionKey key : stored.keys()) {
-            byte[] value = stored.part(key.part());
-            if (value != null && !key.part().equals(SessionKey.CURSOR)) {
-                (key.part().startsWith(SessionKey.SUBSCRIPTION_PREFIX) ? written.subscriptions : written.parts)
-                        .put(key.part(), value);
+            byte[] value = isComparedInMemory(key.part()) ? stored.part(key.part()) : null;
+            if (value != null) {
+                parts.put(key.part(), value);
             }
         }
+        written.parts = Map.copyOf(parts);
+    }
+
+    /** Returns whether {@link WrittenSession#parts} has this kind of part, which can be large or slow to encode. */
+    private static boolean isComparedInMemory(String part) {
+        return part.startsWith(SessionKey.PAGE_PREFIX)
+                || part.startsWith(SessionKey.TRACKS_PREFIX)
+                || part.startsWith(SessionKey.WILL_PREFIX);
     }
 
     /**
@@ -111,17 +127,22 @@ final class SessionEncoder {
         boolean hasCursor = hasQueue || !parts.isEmpty();
         boolean hadCursor = written.cursor != Cursor.NONE;
         written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;
-        if (hasCursor) {
-            // The admission is stored even if the session has ended, because the edge that publishes a remaining will
-            // has to authorize it.
-            Optional.ofNullable(sessions.of(own.client).admission())
-                    .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
-                    .ifPresent(admission -> parts.put(SessionKey.ADMISSION, admission));
-        }
+        // The admission is stored even if the session has ended, because the edge that publishes a remaining will
+        // has to authorize it.
+        List<SessionLog.Entry> tombstones = new ArrayList<>(0);
+        Optional.ofNullable(sessions.of(own.client).admission())
+                .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
+                .filter(admission -> hasCursor)
+                .ifPresentOrElse(
+                        admission -> put(own, SessionKey.ADMISSION, Framing.encode(admission), out),
+                        () -> put(own, SessionKey.ADMISSION, null, tombstones));
         StoredQueue queue = null;
         StoredEvents storedEvents = null;
-        List<String> unsubscribed =
-                session == null ? List.copyOf(written.subscriptions.keySet()) : encodeSubscriptions(own, out);
+        if (session == null) {
+            writtenSubscriptions(own).forEach(part -> put(own, part, null, tombstones));
+        } else {
+            encodeSubscriptions(own, out, tombstones);
+        }
         if (session != null && hasQueue) {
             StoredOutbox outbox =
                     deliveries.encode(session.outbox, lagging, own.state().isFinal());
@@ -138,9 +159,13 @@ final class SessionEncoder {
             written.offset = deliveries.position().offset();
             written.at = now;
         }
-        parts.forEach((part, value) -> addIfChanged(own.key(part), written.parts.put(part, value), value, out));
+        parts.forEach((part, value) -> addIfChanged(own.key(part), written.parts.get(part), value, out));
+        written.parts.keySet().stream()
+                .filter(part -> !parts.containsKey(part))
+                .sorted()
+                .forEach(part -> tombstones.add(new SessionLog.Entry(own.key(part), null)));
+        written.parts = Map.copyOf(parts);
         LastLocation last = sessions.locations().last(own.client);
-        List<SessionLog.Entry> tombstones = tombstones(own, unsubscribed, parts.keySet());
         boolean releases = hasCursor && own.state() == SessionState.GONE && Objects.equals(session, own.session);
         if (hasCursor || hadCursor) {
             out.add(new SessionLog.Entry(
@@ -159,40 +184,43 @@ final class SessionEncoder {
         }
     }
 
-    /** Returns tombstones for the removed subscriptions, and for the written parts that are no longer current. */
-    private static List<SessionLog.Entry> tombstones(OwnClaim own, List<String> unsubscribed, Set<String> current) {
-        WrittenSession written = own.written;
-        List<SessionLog.Entry> tombstones = new ArrayList<>(0);
-        for (String part : unsubscribed) {
-            if (written.subscriptions.remove(part) != null) {
-                tombstones.add(new SessionLog.Entry(own.key(part), null));
-            }
-        }
-        for (String part : List.copyOf(written.parts.keySet())) {
-            if (!current.contains(part)) {
-                written.parts.remove(part);
-                tombstones.add(new SessionLog.Entry(own.key(part), null));
-            }
-        }
-        return tombstones;
-    }
-
-    /**
-     * Appends a record to {@code out} for each new or replaced subscription. Returns the part names of the removed
-     * subscriptions, whose tombstones the caller must write.
-     */
-    private List<String> encodeSubscriptions(OwnClaim own, List<SessionLog.Entry> out) {
-        List<String> removed = new ArrayList<>(0);
+    private void encodeSubscriptions(OwnClaim own, List<SessionLog.Entry> out, List<SessionLog.Entry> tombstones) {
         for (Subscription.Key key : subscriptions.takeChanged(own.client)) {
-            String part = SubscriptionCodec.part(key);
             Subscription subscription = subscriptions.table().get(key);
             if (subscription == null) {
-                removed.add(part);
+                put(own, SubscriptionCodec.part(key), null, tombstones);
             } else {
-                addIfChanged(own.key(part), own.written.subscriptions.put(part, subscription), subscription, out);
+                put(own, SubscriptionCodec.part(key), SubscriptionCodec.encode(subscription), out);
             }
         }
-        return removed;
+    }
+
+    private Set<String> writtenSubscriptions(OwnClaim own) {
+        Set<String> parts =
+                new LinkedHashSet<>(unconfirmed.getOrDefault(own, Map.of()).keySet());
+        registry.find(own.client, own.id).ifPresent(stored -> stored.keys().forEach(key -> parts.add(key.part())));
+        parts.removeIf(part -> !part.startsWith(SessionKey.SUBSCRIPTION_PREFIX));
+        return parts;
+    }
+
+    /** Appends the record of a subscription or an admission, or its tombstone, unless that would change nothing. */
+    private void put(OwnClaim own, String part, byte @Nullable [] value, List<SessionLog.Entry> out) {
+        byte[] before = Optional.ofNullable(
+                        unconfirmed.getOrDefault(own, Map.of()).get(part))
+                .or(() -> registry.find(own.client, own.id).map(stored -> stored.part(part)))
+                .orElse(new byte[0]);
+        // Each tombstone has an array of its own, so that an earlier commit cannot confirm a later tombstone.
+        byte[] after = value == null ? new byte[0] : value;
+        if (!Arrays.equals(before, after)) {
+            out.add(new SessionLog.Entry(own.key(part), value));
+            Map<String, byte[]> entries = unconfirmed.computeIfAbsent(own, first -> new HashMap<>());
+            entries.put(part, after);
+            own.written.addWaiter(() -> {
+                if (entries.remove(part, after) && entries.isEmpty()) {
+                    unconfirmed.remove(own);
+                }
+            });
+        }
     }
 
     private static void addIfChanged(
@@ -225,12 +253,6 @@ final class SessionEncoder {
     }
 
     private static byte[] bytes(Object part) {
-        if (part instanceof Subscription subscription) {
-            return SubscriptionCodec.encode(subscription);
-        }
-        if (part instanceof StoredAdmission admission) {
-            return Framing.encode(admission);
-        }
         return part instanceof ClientWill will ? will.encode() : (byte[]) part;
     }
 

@@ -21,7 +21,6 @@ import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
@@ -39,10 +38,13 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -76,7 +78,9 @@ final class SessionLifecycle {
     private final long maxExpirySeconds;
     private final ClientDirectory directory = new ClientDirectory();
 
-    private final Deadlines<OwnClaim> expiries = new Deadlines<>();
+    /** The claims of the offline sessions. A claim must be removed before its session or its expiry changes. */
+    private final NavigableSet<OwnClaim> expiries =
+            new TreeSet<>(Comparator.comparingLong(SessionLifecycle::expiresAt).thenComparing(own -> own.client));
 
     /** The log of revoked sessions. Its rate limit is its own, so that a flood of denials cannot hide a loss. */
     private final Audit audit;
@@ -121,7 +125,11 @@ final class SessionLifecycle {
 
     /** Records the admission and the user of a new or restored session. */
     private void identify(OwnClaim own, @Nullable StoredAdmission admission) {
-        table.add(own.client, admission == null ? own.claim.getUser() : admission.getUser(), admission);
+        String owner = own.claim.getUser();
+        table.add(
+                own.client,
+                admission == null || admission.getUser().equals(owner) ? owner : admission.getUser(),
+                admission);
     }
 
     /** Returns how the client of the claim's session was authenticated; null if that was not recorded. */
@@ -131,10 +139,8 @@ final class SessionLifecycle {
     }
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
-        Executor whenStored = task -> loop.execute(() -> writer.whenStored(own, task));
         String user = table.userOf(own.client);
-        var publishes = new ReceivedPublishes(
-                received, whenStored, peers::kafkaTime, () -> table.memory().available(user) > 0);
+        var publishes = new ReceivedPublishes(received, new PublishOwner(own, user));
         Session session = new Session(outbox, publishes, aclDigest);
         if (!received.isEmpty()) {
             outbox.onPossibleLoss(session.received::forgetRestored);
@@ -177,7 +183,7 @@ final class SessionLifecycle {
             Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
             session.expirySeconds = expirySeconds;
             session.disconnectedAt = disconnectedAt;
-            expiries.put(own, session.expiresAt());
+            expiries.add(own);
             own.apply(Transition.RESTORE);
             restoreSubscriptions(stored, monotonic.millis());
             Optional.ofNullable(cursor.getEvents()).ifPresent(state -> restoreEvents(stored, state));
@@ -325,7 +331,7 @@ final class SessionLifecycle {
         own.apply(Transition.DISCONNECT);
         session.connection = null;
         session.disconnectedAt = clock.millis();
-        expiries.put(own, session.expiresAt());
+        expiries.add(own);
         budget.charge(own.client, table.userOf(own.client), session);
         table.disconnect(own.client);
         directory.disconnected(own.client, normal);
@@ -388,8 +394,8 @@ final class SessionLifecycle {
 
     private void remove(OwnClaim own) {
         budget.refund(table.userOf(own.client), Objects.requireNonNull(own.session));
-        own.session = null;
         expiries.remove(own);
+        own.session = null;
         directory.removed(own.client);
         subscriptions.removeClient(own.client);
         table.locations().put(own.client, null, clock.millis());
@@ -399,7 +405,14 @@ final class SessionLifecycle {
 
     /** Passes on the claims whose offline sessions have expired since the last call. */
     void takeExpired(Consumer<OwnClaim> each) {
-        expiries.takeDue(clock.millis(), each);
+        long now = clock.millis();
+        while (!expiries.isEmpty() && expiresAt(expiries.first()) <= now) {
+            each.accept(expiries.pollFirst());
+        }
+    }
+
+    private static long expiresAt(OwnClaim own) {
+        return Objects.requireNonNull(own.session).expiresAt();
     }
 
     void publishDueWills() {
@@ -428,6 +441,31 @@ final class SessionLifecycle {
     /** Returns whether no will and no QoS 2 publication of the client is waiting to be stored in Kafka. */
     boolean isSettled(OwnClaim own) {
         return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
+    }
+
+    private final class PublishOwner implements ReceivedPublishes.Owner {
+        private final OwnClaim own;
+        private final @Nullable String user;
+
+        PublishOwner(OwnClaim own, @Nullable String user) {
+            this.own = own;
+            this.user = user;
+        }
+
+        @Override
+        public void whenStored(Runnable task) {
+            loop.execute(() -> writer.whenStored(own, task));
+        }
+
+        @Override
+        public long kafkaTime() {
+            return peers.kafkaTime();
+        }
+
+        @Override
+        public boolean hasMemory() {
+            return table.memory().available(user) > 0;
+        }
     }
 
     /** Ties a will to the claim under which it is stored. The edge keeps a claim as long as the claim has a will. */

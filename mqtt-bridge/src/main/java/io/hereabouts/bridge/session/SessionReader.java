@@ -13,6 +13,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class SessionReader {
 
     private final Peers peers;
+    private final OwnClaims claims;
     private final SessionCoordinator coordinator;
     private final SessionWriter writer;
     private final Rounds rounds;
@@ -22,6 +23,7 @@ final class SessionReader {
 
     SessionReader(
             Peers peers,
+            OwnClaims claims,
             SessionCoordinator coordinator,
             SessionWriter writer,
             Rounds rounds,
@@ -29,6 +31,7 @@ final class SessionReader {
             SessionTransfer transfer,
             SessionBudget budget) {
         this.peers = peers;
+        this.claims = claims;
         this.coordinator = coordinator;
         this.writer = writer;
         this.rounds = rounds;
@@ -48,7 +51,8 @@ final class SessionReader {
     }
 
     void read(ConsumerRecord<byte[], byte[]> record) {
-        SessionKey key = peers.registry().apply(record, budget).orElse(null);
+        SessionKey key =
+                peers.registry().apply(record, claims::deduplicate, budget).orElse(null);
         if (key == null) {
             return;
         }

@@ -115,7 +115,7 @@ final class SessionWriter {
         if (own.state().isFinal()) {
             loop.execute(task);
         } else {
-            own.written.waiters.add(task);
+            own.written.addWaiter(task);
             changed(own);
         }
     }

@@ -118,7 +118,7 @@ public final class Sessions {
                 adoption,
                 parking,
                 config.tuning().cleanUp());
-        this.reader = new SessionReader(peers, coordinator, writer, rounds, held, transfer, budget);
+        this.reader = new SessionReader(peers, claims, coordinator, writer, rounds, held, transfer, budget);
         this.storage = new SessionStorage(claims, table, wills, writer);
         this.directory = lifecycle.directory();
     }

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.schemas.avro.SessionClaim;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,19 +37,12 @@ final class WrittenSession {
     }
 
     /**
-     * The last written value of each part of the session, such as a will or a page, by the part's name. The claim, the
-     * cursor and the subscriptions are not included.
+     * The last written value of each will and page of the session, by the name of its part. Immutable.
      */
-    final Map<String, Object> parts = new LinkedHashMap<>(2);
-
-    /**
-     * The last written value of each subscription, by the name of its part. Subscriptions are kept apart from
-     * {@link #parts}, because a write compares all parts, but only the changed subscriptions.
-     */
-    final Map<String, Object> subscriptions = new LinkedHashMap<>(2);
+    Map<String, Object> parts = Map.of();
 
     /** The tasks to run when Kafka has stored the next write of this session. */
-    final List<Runnable> waiters = new ArrayList<>(0);
+    private List<Runnable> waiters = List.of();
 
     SessionState state = SessionState.CLAIMING;
     Cursor cursor = Cursor.NONE;
@@ -80,15 +72,22 @@ final class WrittenSession {
     CompletableFuture<Void> nextWrite() {
         if (nextWrite == null) {
             CompletableFuture<Void> stored = new CompletableFuture<>();
-            waiters.add(() -> stored.complete(null));
+            addWaiter(() -> stored.complete(null));
             nextWrite = stored;
         }
         return nextWrite;
     }
 
+    void addWaiter(Runnable task) {
+        if (waiters.isEmpty()) {
+            waiters = new ArrayList<>(2);
+        }
+        waiters.add(task);
+    }
+
     void moveWaitersTo(List<Runnable> commit) {
         commit.addAll(waiters);
-        waiters.clear();
+        waiters = List.of();
         nextWrite = null;
     }
 }

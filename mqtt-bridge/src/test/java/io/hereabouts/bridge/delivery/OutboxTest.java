@@ -375,7 +375,7 @@ class OutboxTest {
 
     @Test
     void shouldTakeMemoryFromTheLongestQueueAndStayWithinTheLimit() {
-        configure(config -> config.set("edge.buffer-bytes", 400_000));
+        configure(config -> config.set("edge.buffer-bytes", 200_000));
         Outbox medium = edge.open("medium");
         Outbox late = edge.open("late");
         offerMany(recipient("medium", 1), publication("m", 1, 0), 300);
@@ -385,7 +385,7 @@ class OutboxTest {
         for (int i = 0; i < 1_000; i++) {
             offerMany(recipient("late", 1), publication("m", 1, 0), 1);
             offer(1, "more");
-            assertThat(edge.outboxes().bufferedBytes()).isLessThanOrEqualTo(400_000 + CopyQueue.COPY_BYTES);
+            assertThat(edge.outboxes().bufferedBytes()).isLessThanOrEqualTo(200_000 + CopyQueue.COPY_BYTES);
         }
 
         assertThat(medium.backlog().waiting()).isEqualTo(300);

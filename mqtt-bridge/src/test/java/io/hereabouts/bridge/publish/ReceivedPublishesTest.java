@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class ReceivedPublishesTest {
@@ -19,7 +20,7 @@ class ReceivedPublishesTest {
 
     @Test
     void shouldKeepOnlyAFewPacketIdsOfAPersistentSessionWithoutMemory() {
-        var full = new ReceivedPublishes(List.of(), Runnable::run, () -> 7, () -> false);
+        var full = new ReceivedPublishes(List.of(), new Session(Runnable::run, 7, false));
         full.persistent(true);
         for (int packetId = 1; packetId <= 4; packetId++) {
             assertThat(full.hasMemoryFor(packetId)).isTrue();
@@ -137,7 +138,7 @@ class ReceivedPublishesTest {
     }
 
     private ReceivedPublishes persistent(List<ReceivedPublish> stored) {
-        ReceivedPublishes publishes = new ReceivedPublishes(stored, storing::add, () -> 7, () -> true);
+        ReceivedPublishes publishes = new ReceivedPublishes(stored, new Session(storing::add, 7, true));
         publishes.persistent(true);
         return publishes;
     }
@@ -152,6 +153,13 @@ class ReceivedPublishesTest {
     private void store() {
         while (!storing.isEmpty()) {
             storing.remove().run();
+        }
+    }
+
+    private record Session(Executor storage, long kafkaTime, boolean hasMemory) implements ReceivedPublishes.Owner {
+        @Override
+        public void whenStored(Runnable task) {
+            storage.execute(task);
         }
     }
 }

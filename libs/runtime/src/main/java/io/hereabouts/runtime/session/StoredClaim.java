@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,14 @@ public final class StoredClaim {
 
     private final String client;
     private final String id;
-    private final Map<String, byte[]> parts = new LinkedHashMap<>(4);
+    private byte @Nullable [] cursor;
+
+    /** The parts other than the claim and the cursor, if there are any and {@link Parts} can pack them. */
+    private byte @Nullable [] packed;
+
+    /** The parts that are too large to be {@link #packed}. */
+    private @Nullable Map<String, byte[]> unpacked;
+
     private @Nullable SessionClaim claim;
     private Map<String, Long> needs = Map.of();
 
@@ -43,20 +51,40 @@ public final class StoredClaim {
      */
     void apply(String part, byte @Nullable [] value) throws UndecodableException {
         if (part.equals(SessionKey.CLAIM)) {
-            claim = value == null ? null : Framing.decode(value, SessionClaim.class);
+            claim = value == null ? null : decodeClaim(value);
             return;
         }
         if (part.equals(SessionKey.CURSOR)) {
             StoredQueue queue = value == null
                     ? null
                     : Framing.decode(value, SessionCursor.class).getQueue();
-            needs = queue == null ? Map.of() : Map.copyOf(queue.getNeeds());
+            needs = queue == null
+                    ? Map.of()
+                    : queue.getNeeds().entrySet().stream()
+                            .collect(Collectors.toUnmodifiableMap(
+                                    need -> need.getKey().intern(), Map.Entry::getValue));
+            cursor = value;
+            return;
         }
+        Map<String, byte[]> parts = otherParts();
         if (value == null) {
             parts.remove(part);
         } else {
             parts.put(part, value);
         }
+        packed = Parts.pack(parts);
+        unpacked = packed == null ? parts : null;
+    }
+
+    /** Decodes a claim, without a copy of the edge id, or of a user name that equals the client id. */
+    private SessionClaim decodeClaim(byte[] value) throws UndecodableException {
+        SessionClaim read = Framing.decode(value, SessionClaim.class);
+        String user = client.equals(read.getUser()) ? client : read.getUser();
+        return new SessionClaim(read.getEdge().intern(), user, read.getCleanStart(), read.getAdopts());
+    }
+
+    private Map<String, byte[]> otherParts() {
+        return unpacked == null ? Parts.unpack(packed) : unpacked;
     }
 
     /**
@@ -68,7 +96,7 @@ public final class StoredClaim {
     }
 
     boolean isEmpty() {
-        return isOrphan() && parts.isEmpty();
+        return isOrphan() && !hasCursor() && otherParts().isEmpty();
     }
 
     public String client() {
@@ -96,12 +124,12 @@ public final class StoredClaim {
      * the part with its offset, queue and packet ids. Without the cursor, the other parts must be ignored.
      */
     public boolean hasCursor() {
-        return parts.containsKey(SessionKey.CURSOR);
+        return cursor != null;
     }
 
     /** Decodes the cursor. Must be called only if {@link #hasCursor} is true. */
     public SessionCursor cursor() {
-        return decode(parts.get(SessionKey.CURSOR), SessionCursor.class).orElseThrow();
+        return decode(part(SessionKey.CURSOR), SessionCursor.class).orElseThrow();
     }
 
     /**
@@ -109,7 +137,7 @@ public final class StoredClaim {
      * without a security file.
      */
     public @Nullable StoredAdmission admission() {
-        return decode(parts.get(SessionKey.ADMISSION), StoredAdmission.class).orElse(null);
+        return decode(part(SessionKey.ADMISSION), StoredAdmission.class).orElse(null);
     }
 
     /**
@@ -125,12 +153,12 @@ public final class StoredClaim {
      * not modify the array.
      */
     public byte @Nullable [] part(String name) {
-        return parts.get(name);
+        return name.equals(SessionKey.CURSOR) ? cursor : otherParts().get(name);
     }
 
     /** Decodes the part with this name. Returns empty if the part is missing or cannot be decoded. */
     public <T extends SpecificRecord> Optional<T> part(String name, Class<T> type) {
-        return decode(parts.get(name), type);
+        return decode(part(name), type);
     }
 
     /**
@@ -140,14 +168,14 @@ public final class StoredClaim {
     public Map<Long, byte[]> pages(String prefix, long first, int count) {
         Map<Long, byte[]> pages = new LinkedHashMap<>();
         for (long number = first; number < first + count; number++) {
-            pages.computeIfAbsent(number, each -> parts.get(prefix + each));
+            pages.computeIfAbsent(number, each -> part(prefix + each));
         }
         return pages;
     }
 
     /** Decodes the parts whose names begin with the prefix. Skips parts that cannot be decoded. */
     public <T extends SpecificRecord> List<T> parts(String prefix, Class<T> type) {
-        return parts.entrySet().stream()
+        return otherParts().entrySet().stream()
                 .filter(part -> part.getKey().startsWith(prefix))
                 .flatMap(part -> decode(part.getValue(), type).stream())
                 .toList();
@@ -159,9 +187,10 @@ public final class StoredClaim {
      */
     public List<SessionKey> keys() {
         List<SessionKey> keys = new ArrayList<>();
-        for (String part : parts.keySet()) {
-            keys.add(part.equals(SessionKey.CURSOR) ? 0 : keys.size(), new SessionKey(client, id, part));
+        if (hasCursor()) {
+            keys.add(new SessionKey(client, id, SessionKey.CURSOR));
         }
+        otherParts().keySet().forEach(part -> keys.add(new SessionKey(client, id, part)));
         if (!isOrphan()) {
             keys.add(new SessionKey(client, id, SessionKey.CLAIM));
         }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -88,13 +89,16 @@ public final class StoredSessions {
      * record cannot be decoded, or if it is the {@linkplain #uploaded upload watermark} of a field edge.
      */
     public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record) {
-        return apply(record, (claim, part, sign) -> {});
+        return apply(record, UnaryOperator.identity(), (claim, part, sign) -> {});
     }
 
     /**
      * Applies a record like {@link #apply(ConsumerRecord)}, and notifies the observer if the record is about a claim.
+     *
+     * @param deduplicate returns an equal key, with the strings that the caller already keeps in memory
      */
-    public Optional<SessionKey> apply(ConsumerRecord<byte[], byte[]> record, Observer observer) {
+    public Optional<SessionKey> apply(
+            ConsumerRecord<byte[], byte[]> record, UnaryOperator<SessionKey> deduplicate, Observer observer) {
         try {
             SessionKey key = SessionKey.parse(record.key());
             if (key.isUpload()) {
@@ -102,7 +106,7 @@ public final class StoredSessions {
                 return Optional.empty();
             }
             if (!key.isCheckpoint()) {
-                apply(key, record.value(), observer);
+                apply(deduplicate.apply(key), record.value(), observer);
             } else if (record.value() == null) {
                 checkpoints.remove(key.claim());
             } else {
@@ -117,7 +121,7 @@ public final class StoredSessions {
     }
 
     private void apply(SessionKey key, byte @Nullable [] value, Observer observer) throws UndecodableException {
-        String client = key.client();
+        String client = deduplicate(key.client());
         boolean isClaim = key.part().equals(SessionKey.CLAIM);
         String ownerBefore = isClaim ? ownerEdge(client) : null;
         StoredClaim claim = find(client, key.claim()).orElseGet(() -> new StoredClaim(client, key.claim()));
@@ -225,6 +229,12 @@ public final class StoredSessions {
      */
     public List<StoredClaim> records(String client) {
         return byClient.getOrDefault(client, List.of());
+    }
+
+    /** Returns an equal client id, which takes no further memory if a record of the client is stored. */
+    public String deduplicate(String client) {
+        List<StoredClaim> records = records(client);
+        return records.isEmpty() ? client : records.get(0).client();
     }
 
     /** Returns the stored claim of a client id that has the given claim id, even if that claim is void. */
