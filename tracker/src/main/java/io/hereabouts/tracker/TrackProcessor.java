@@ -87,7 +87,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
      */
     private static final int SWEEPS_PER_RETENTION = 100;
 
-    /** The heap for caching entities, for all partitions together. It is enough for about 75,000 vehicles. */
+    /** The heap for caching entities, for all tasks of a process. It is enough for about 75,000 vehicles. */
     private static final long CACHE_BYTES = 96L << 20;
 
     /**
@@ -157,8 +157,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     public void init(ProcessorContext<byte[], byte[]> context) {
         super.init(context);
         commits = commitsOfThread.get();
-        store = new EntityStore(
-                context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES / partitions, this::onDelete);
+        store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota, CACHE_BYTES, this::onDelete);
         commits.add(context, store::flush);
         context.<CommitHook>getStateStore(CommitHook.NAME).beforeEachCommit(() -> {
             // Kafka Streams can also commit a suspended task, which close() has already removed from the commits.

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.kafka.streams.KeyValue;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +33,14 @@ final class EntityCache {
         }
     }
 
-    private final long maxHeapBytes;
+    private final LongSupplier maxHeapBytes;
     private final Consumer<List<KeyValue<String, byte[]>>> write;
     private final Map<String, Entry> byLastUse = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
     private final List<Entry> dirtyEntries = new ArrayList<>();
     private long heapBytes;
 
     /** Creates an empty cache that passes the ids and the encoded states of changed entities to {@code write}. */
-    EntityCache(long maxHeapBytes, Consumer<List<KeyValue<String, byte[]>>> write) {
+    EntityCache(LongSupplier maxHeapBytes, Consumer<List<KeyValue<String, byte[]>>> write) {
         this.maxHeapBytes = maxHeapBytes;
         this.write = write;
     }
@@ -61,7 +62,7 @@ final class EntityCache {
         entry.dirty = encoded;
         entry.heapBytes = ENTRY_BYTES + 3 * encoded.length;
         heapBytes += entry.heapBytes;
-        while (heapBytes > maxHeapBytes) {
+        while (heapBytes > maxHeapBytes.getAsLong()) {
             evict(byLastUse.keySet().iterator().next());
         }
     }

@@ -41,7 +41,10 @@ public final class EntityQuota {
     private final int maxEntities;
     private final int partitions;
     private final Map<String, Owned> byOwner = new HashMap<>();
-    private int tasks;
+
+    /** Volatile, because each task reads it for each message. */
+    private volatile int tasks;
+
     private long entities;
 
     /**
@@ -170,7 +173,7 @@ public final class EntityQuota {
         return entities;
     }
 
-    public synchronized int tasks() {
+    public int tasks() {
         return tasks;
     }
 }

@@ -62,7 +62,7 @@ public final class EntityStore implements AutoCloseable {
     /**
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
-     * @param cacheBytes the maximum heap in bytes for the cache of decoded entities
+     * @param cacheBytes the maximum heap in bytes for the decoded entities of all stores that share the quota
      * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with the state
      *     whose visits must be ended in the history, if there is one
      */
@@ -72,7 +72,7 @@ public final class EntityStore implements AutoCloseable {
             long cacheBytes,
             BiConsumer<String, @Nullable TrackedEntity> onDelete) {
         this.store = store;
-        this.cache = new EntityCache(cacheBytes, store::putAll);
+        this.cache = new EntityCache(() -> cacheBytes / Math.max(1, quota.tasks()), store::putAll);
         this.quota = quota;
         this.onDelete = onDelete;
         quota.addTasks(1);

@@ -76,4 +76,16 @@ class EntityStoreTest {
         assertThat(scanned).isEqualTo(Map.of("van/8", heardAt(2)));
         assertThat(quota.entities()).isOne();
     }
+
+    @Test
+    void shouldDivideTheCacheAmongTheTasksOfThisProcess() {
+        put("van/1", 1);
+        put("van/2", 1);
+        assertThat(stateStore.get("van/1")).isNull();
+
+        quota.addTasks(9);
+        put("van/2", 2);
+
+        assertThat(stateStore.get("van/1")).isNotNull();
+    }
 }
