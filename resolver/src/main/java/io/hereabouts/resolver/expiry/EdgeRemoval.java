@@ -9,22 +9,30 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.RemovalPhase;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.session.OrphanedSessionCleanup;
 import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.schemas.avro.SessionClaim;
+import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -57,6 +65,9 @@ final class EdgeRemoval implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EdgeRemoval.class);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The number of sessions that are in memory at once while they are ended. */
+    private static final int SESSIONS_PER_BATCH = 50_000;
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
@@ -169,8 +180,28 @@ final class EdgeRemoval implements AutoCloseable {
         return found.size();
     }
 
-    private StoredSessions sessions() {
-        return StoredSessions.read(kafka, topics, client -> true);
+    /**
+     * Returns the ids of the clients that have a stored part with this name whose value passes the test. Only the keys
+     * of these parts are kept, because a resolver's heap is too small for the sessions of a large cluster.
+     */
+    private <T extends SpecificRecord> List<String> clientsWith(String part, Class<T> type, Predicate<T> test) {
+        Set<SessionKey> found = new HashSet<>();
+        TopicReader.readAll(kafka, topics.sessions(), record -> {
+            try {
+                SessionKey key = SessionKey.parse(record.key());
+                if (!key.part().equals(part)) {
+                    return;
+                }
+                if (record.value() != null && test.test(Framing.decode(record.value(), type))) {
+                    found.add(key);
+                } else {
+                    found.remove(key);
+                }
+            } catch (UndecodableException e) {
+                LOG.warn("Skipping the record of {} at offset {}: {}", record.topic(), record.offset(), e.getMessage());
+            }
+        });
+        return found.stream().map(SessionKey::client).toList();
     }
 
     /**
@@ -182,7 +213,11 @@ final class EdgeRemoval implements AutoCloseable {
         if (checkedAt != null && System.nanoTime() - checkedAt < expiry.toNanos() / 10) {
             return true;
         }
-        boolean needed = sessions().lowestNeeded(topics.deliveries(edge)).isPresent();
+        String topic = topics.deliveries(edge);
+        Predicate<SessionCursor> needsTopic = cursor ->
+                cursor.getQueue() != null && cursor.getQueue().getNeeds().containsKey(topic);
+        boolean needed =
+                !clientsWith(SessionKey.CURSOR, SessionCursor.class, needsTopic).isEmpty();
         if (needed) {
             neededAt.put(edge, System.nanoTime());
         }
@@ -192,9 +227,15 @@ final class EdgeRemoval implements AutoCloseable {
     private void cleanUpSessions(EdgeId edge) throws InterruptedException {
         try {
             Generations now = GenerationsTopic.read(kafka, topics, READ_TIMEOUT);
-            int wills = new OrphanedSessionCleanup(topics.at(now.published()), producer, InstantSource.system())
-                    .cleanUp(edge, sessions());
-            meters.counter("hereabouts.resolver.wills").increment(wills);
+            var cleanup = new OrphanedSessionCleanup(topics.at(now.published()), producer, InstantSource.system());
+            Predicate<SessionClaim> isOfEdge = claim -> claim.getEdge().equals(edge.value());
+            List<String> clients = clientsWith(SessionKey.CLAIM, SessionClaim.class, isOfEdge);
+            for (int from = 0; from < clients.size(); from += SESSIONS_PER_BATCH) {
+                LOG.info("Ending the sessions of edge {}: {} remain", edge, clients.size() - from);
+                var batch = new HashSet<>(clients.subList(from, Math.min(clients.size(), from + SESSIONS_PER_BATCH)));
+                int wills = cleanup.cleanUp(edge, StoredSessions.read(kafka, topics, batch::contains));
+                meters.counter("hereabouts.resolver.wills").increment(wills);
+            }
         } catch (TimeoutException e) {
             throw new KafkaException(e.getMessage(), e);
         }
@@ -267,7 +308,9 @@ final class EdgeRemoval implements AutoCloseable {
      */
     private long undelivered(EdgeId edge, String topic) throws InterruptedException {
         try {
-            StoredSessions.Checkpoint last = sessions().checkpoints().get(edge.value());
+            StoredSessions.Checkpoint last = StoredSessions.read(kafka, topics, client -> false)
+                    .checkpoints()
+                    .get(edge.value());
             long end = endOffsets(topic).getOrDefault(new TopicPartition(topic, 0), 0L);
             return last == null ? 0 : Math.max(0, end - last.value().getRead());
         } catch (KafkaException e) {

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.kafka;
 
+import com.google.common.primitives.Bytes;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 
@@ -54,6 +55,11 @@ public record SessionKey(String client, String claim, String part) {
             throw new UndecodableException("key is not client id, claim and part");
         }
         return new SessionKey(text.substring(0, first), text.substring(first + 1, second), text.substring(second + 1));
+    }
+
+    /** Decodes only the client id of a key. */
+    public static String clientOf(byte[] key) {
+        return new String(key, 0, Math.max(0, Bytes.indexOf(key, (byte) 0)), StandardCharsets.UTF_8);
     }
 
     public boolean isCheckpoint() {

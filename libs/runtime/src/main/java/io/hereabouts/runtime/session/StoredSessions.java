@@ -78,9 +78,12 @@ public final class StoredSessions {
      */
     public static StoredSessions read(KafkaConnection kafka, TopicCatalogue topics, Predicate<String> clients) {
         StoredSessions registry = new StoredSessions();
-        TopicReader.readAll(kafka, topics.sessions(), record -> registry.apply(record)
-                .filter(key -> !clients.test(key.client()))
-                .ifPresent(key -> registry.forget(key.client())));
+        TopicReader.readAll(kafka, topics.sessions(), record -> {
+            String client = SessionKey.clientOf(record.key());
+            if (client.isEmpty() || clients.test(client)) {
+                registry.apply(record);
+            }
+        });
         return registry;
     }
 
@@ -146,12 +149,6 @@ public final class StoredSessions {
         if (isClaim) {
             changeOwner(client, ownerBefore, ownerEdge(client));
         }
-    }
-
-    private void forget(String client) {
-        changeOwner(client, ownerEdge(client), null);
-        records(client).forEach(claim -> countNeeds(claim.needs(), -1));
-        byClient.remove(client);
     }
 
     private @Nullable String ownerEdge(String client) {
