@@ -67,9 +67,10 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     /** Starts applying changes of the rules and the security file. Must be called before the edge starts. */
     public void follow(SubscriptionService service) {
-        devices.onChange(() -> loop.execute(() -> table.forEach(this::check)));
+        devices.onChange(() -> loop.execute(() -> table.forEachConstrained(this::check)));
         security.access()
-                .ifPresent(access -> access.onChange(() -> loop.execute(() -> table.forEach(this::checkIfSuspended))));
+                .ifPresent(access ->
+                        access.onChange(() -> loop.execute(() -> table.forEachConstrained(this::checkIfSuspended))));
         loop.every(EdgeLoop.TICK, () -> {
             List<Subscription.Key> keys = List.copyOf(due);
             due.clear();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,7 +43,7 @@ public final class SubscriptionTable {
      * stored record and its interest. It includes the router's copy of the interest, which in {@code up} has the same
      * heap.
      */
-    public static final int ENTRY_BYTES = 1_400;
+    public static final int ENTRY_BYTES = 400;
 
     /**
      * A listener for the subscriptions to events. {@link #forEachCandidate} does not return such subscriptions, so the
@@ -66,7 +67,7 @@ public final class SubscriptionTable {
     /** The total number of subscriptions that {@link #ofClient} has returned. Only tests read it. */
     long listed;
 
-    private final Map<String, Map<Subscription.Key, Subscription>> byClient = new HashMap<>();
+    private final Map<String, SubscriptionsByKey> byClient = new ConcurrentHashMap<>();
 
     /** The keys of constrained subscriptions, by the topic filter that an UNSUBSCRIBE names, and then by name. */
     private final Map<ClientFilter, Map<String, Subscription.Key>> constrained = new HashMap<>();
@@ -92,9 +93,6 @@ public final class SubscriptionTable {
 
     /** For each resolved area, the user who is charged for its memory: the first user who requested the area. */
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
-
-    /** The memory of each client's subscriptions, in bytes. */
-    private final Map<String, Long> bytesOf = new HashMap<>();
 
     private final List<DetectionListener> listeners = new ArrayList<>(1);
     private final ClientLocations locations;
@@ -133,8 +131,8 @@ public final class SubscriptionTable {
     /** Adds a subscription. Returns the subscription with the same key that it replaces, if any. */
     public @Nullable Subscription put(Subscription subscription) {
         Subscription.Key key = subscription.key();
-        Subscription previous = byClient.computeIfAbsent(subscription.client(), c -> new LinkedHashMap<>())
-                .put(key, subscription);
+        Subscription previous = byClient.computeIfAbsent(subscription.client(), c -> new SubscriptionsByKey())
+                .put(subscription);
         if (UplinkProtocol.isFieldEdge(subscription.client())) {
             fieldEdges.add(subscription.client());
         }
@@ -175,14 +173,14 @@ public final class SubscriptionTable {
     }
 
     public @Nullable Subscription get(Subscription.Key key) {
-        Map<Subscription.Key, Subscription> ofClient = byClient.get(key.client());
+        SubscriptionsByKey ofClient = byClient.get(key.client());
         return ofClient == null ? null : ofClient.get(key);
     }
 
     public @Nullable Subscription remove(Subscription.Key key) {
-        Map<Subscription.Key, Subscription> ofClient = byClient.get(key.client());
+        SubscriptionsByKey ofClient = byClient.get(key.client());
         Subscription removed = ofClient == null ? null : ofClient.remove(key);
-        if (ofClient != null && ofClient.isEmpty()) {
+        if (ofClient != null && ofClient.values().isEmpty()) {
             byClient.remove(key.client());
             fieldEdges.remove(key.client());
         }
@@ -196,7 +194,7 @@ public final class SubscriptionTable {
 
     /** Returns a copy of the client's subscriptions, oldest first. */
     public List<Subscription> ofClient(String client) {
-        Map<Subscription.Key, Subscription> ofClient = byClient.get(client);
+        SubscriptionsByKey ofClient = byClient.get(client);
         listed += countOf(client);
         return ofClient == null ? List.of() : List.copyOf(ofClient.values());
     }
@@ -358,17 +356,18 @@ public final class SubscriptionTable {
 
     /** Returns the estimated memory of one client's subscriptions, in bytes. */
     long bytes(String client) {
-        return bytesOf.getOrDefault(client, 0L);
+        SubscriptionsByKey ofClient = byClient.get(client);
+        return ofClient == null ? 0 : ofClient.bytes();
     }
 
     private void account(Subscription subscription, int sign) {
-        long delta = sign * subscription.bytes();
-        memory.add(userOf.apply(subscription.client()), delta + (long) sign * ENTRY_BYTES);
-        bytesOf.merge(subscription.client(), delta, (a, b) -> a + b == 0 ? null : a + b);
+        memory.add(userOf.apply(subscription.client()), sign * (subscription.bytes() + ENTRY_BYTES));
     }
 
-    public void forEach(Consumer<Subscription> each) {
-        byClient.values().forEach(ofClient -> ofClient.values().forEach(each));
+    /** Visits the subscriptions that have a constraint. Plain subscriptions cost no time. */
+    public void forEachConstrained(Consumer<Subscription> each) {
+        constrained.values().forEach(byName -> byName.values()
+                .forEach(key -> each.accept(Objects.requireNonNull(get(key)))));
     }
 
     /** Returns a view of the subscriptions whose geofence or moving stage has the resolver's area with this id. */
@@ -400,7 +399,13 @@ public final class SubscriptionTable {
     }
 
     public int countOf(String client) {
-        return byClient.getOrDefault(client, Map.of()).size();
+        SubscriptionsByKey ofClient = byClient.get(client);
+        return ofClient == null ? 0 : ofClient.values().size();
+    }
+
+    /** Returns whether the client has any subscription. Unlike the other methods, this method is thread-safe. */
+    public boolean isSubscriber(String client) {
+        return byClient.containsKey(client);
     }
 
     public int size() {

@@ -6,7 +6,6 @@ import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +18,10 @@ final class SubscriptionsByFence {
 
     final TopicFilter filter;
 
-    private final Map<Subscription.Key, Subscription> unfenced = new LinkedHashMap<>(2);
+    private final SubscriptionsByKey unfenced = new SubscriptionsByKey();
 
     /** The index entries of the subscriptions that have a geofence or a moving stage whose area is currently known. */
-    private final Map<Subscription.Key, FenceIndex.Entry<Subscription>> fenced = new HashMap<>(2);
+    private Map<Subscription.Key, FenceIndex.Entry<Subscription>> fenced = Map.of();
 
     /** The spatial index of the {@link #fenced} subscriptions; null until the first of them is added. */
     private @Nullable FenceIndex<Subscription> index;
@@ -38,16 +37,19 @@ final class SubscriptionsByFence {
      */
     void add(Subscription subscription, @Nullable Area area) {
         if (area == null) {
-            unfenced.put(subscription.key(), subscription);
+            unfenced.put(subscription);
         } else {
-            index = index == null ? new FenceIndex<>() : index;
+            if (index == null) {
+                index = new FenceIndex<>();
+                fenced = new HashMap<>(2);
+            }
             fenced.put(subscription.key(), index.add(area, subscription));
         }
     }
 
     void remove(Subscription.Key key) {
         unfenced.remove(key);
-        FenceIndex.Entry<Subscription> entry = fenced.remove(key);
+        FenceIndex.Entry<Subscription> entry = fenced.isEmpty() ? null : fenced.remove(key);
         if (index != null && entry != null) {
             index.remove(entry);
         }
@@ -62,10 +64,10 @@ final class SubscriptionsByFence {
     }
 
     int unfenced() {
-        return unfenced.size();
+        return unfenced.values().size();
     }
 
     boolean isEmpty() {
-        return unfenced.isEmpty() && fenced.isEmpty();
+        return unfenced() == 0 && fenced.isEmpty();
     }
 }

@@ -15,7 +15,9 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 public record Subscription(
         String client, TopicFilter topicFilter, ShareName share, Constraint constraint, Options options) {
 
-    private static final int LEVEL_BYTES = 400;
+    private static final int LEVEL_BYTES = 200;
+
+    /** The bytes of the further indexes that list a subscription with a constraint or a share name. */
+    private static final int INDEX_BYTES = 1_200;
+
     private static final int CIRCLE_BYTES = 2_000;
     private static final int REFERENCE_BYTES = 500;
     private static final int POSITION_BYTES = 200;
@@ -42,6 +48,16 @@ public record Subscription(
     // and the routers keep a copy of the topic filter for each partition.
     private static final int LONG_FILTER = 256;
     private static final int LONG_FILTER_WEIGHT = 100;
+
+    /** The few combinations of options without a Subscription Identifier, which subscriptions share to save memory. */
+    private static final Map<Options, Options> COMMON_OPTIONS = new ConcurrentHashMap<>();
+
+    private static final Constraint PLAIN = new Constraint.Plain();
+
+    public Subscription {
+        options = options.identifier() == null ? COMMON_OPTIONS.computeIfAbsent(options, first -> first) : options;
+        constraint = constraint instanceof Constraint.Plain ? PLAIN : constraint;
+    }
 
     /**
      * The subscription options of MQTT 5.0 §3.8.3.1.
@@ -62,7 +78,7 @@ public record Subscription(
 
     /** Creates a plain subscription, which has no constraint. */
     public static Subscription plain(String client, SubscribedFilter filter, Options options) {
-        return new Subscription(client, filter.topicFilter(), filter.share(), new Constraint.Plain(), options);
+        return new Subscription(client, filter.topicFilter(), filter.share(), PLAIN, options);
     }
 
     public Key key() {
@@ -206,6 +222,7 @@ public record Subscription(
                         topicFilter.value().length() + share.value().length())
                 + TEXT_WEIGHT
                         * (name().orElse("").length() + constraint.descriptor().length())
+                + (isConstrained() || isShared() ? INDEX_BYTES : 0)
                 + bytes(constraint.geofence())
                 + (constraint.contentFilter() == null
                         ? 0
@@ -221,6 +238,7 @@ public record Subscription(
                 + TEXT_WEIGHT
                         * (stored.getNeighborhoodId().length()
                                 + stored.getDescriptor().length())
+                + (!stored.getNeighborhoodId().isEmpty() || SubscribedFilter.isShared(filter) ? INDEX_BYTES : 0)
                 + (fence.isEmpty() ? 0 : Math.max(CIRCLE_BYTES, POSITION_BYTES * parts(fence, ',')))
                 + (long) FILTER_CHARACTER_BYTES * stored.getContentFilter().length();
     }

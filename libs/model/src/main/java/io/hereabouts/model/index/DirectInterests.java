@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -23,14 +24,11 @@ import java.util.function.Consumer;
  */
 public final class DirectInterests {
 
-    /** The estimated heap size of one interest in bytes, without its nodes in the topic tree. */
-    private static final int INTEREST_BYTES = 24;
-
     /** The topic trees by the handle of their region or of {@code *}. No tree is empty. */
     private final Map<Long, TopicTree<List<EdgeId>>> trees = new ConcurrentHashMap<>();
 
-    /** The canonical instance of each edge id, which all interests of that edge share to save memory. */
-    private final Map<EdgeId, EdgeId> edgeIds = new HashMap<>();
+    /** For each edge, the list of only that edge. Most topic filters have one edge, and share its list to save memory. */
+    private final Map<EdgeId, List<EdgeId>> singletons = new HashMap<>();
 
     /** The lock for the content of the trees. A lookup in a region without a tree, the usual case, takes no lock. */
     private final ReadWriteLock lock = new StampedLock().asReadWriteLock();
@@ -48,7 +46,7 @@ public final class DirectInterests {
     public void add(Interest interest) {
         update(interest, edges -> {
             if (!edges.contains(interest.edge())) {
-                edges.add(edgeIds.computeIfAbsent(interest.edge(), edge -> edge));
+                edges.add(singleton(interest.edge()).get(0));
             }
         });
     }
@@ -72,17 +70,20 @@ public final class DirectInterests {
         try {
             TopicTree<List<EdgeId>> tree = trees.computeIfAbsent(handle, absent -> new TopicTree<>());
             long bytesBefore = tree.heapBytes();
-            List<EdgeId> edges = tree.computeIfAbsent(interest.topicFilter(), () -> new ArrayList<>(1));
+            List<EdgeId> edges =
+                    new ArrayList<>(Objects.requireNonNullElse(tree.get(interest.topicFilter()), List.of()));
             long edgesBefore = edges.size();
             change.accept(edges);
-            if (edges.isEmpty()) {
-                tree.remove(interest.topicFilter());
+            tree.remove(interest.topicFilter());
+            if (!edges.isEmpty()) {
+                tree.computeIfAbsent(
+                        interest.topicFilter(), () -> edges.size() == 1 ? singleton(edges.get(0)) : List.copyOf(edges));
             }
             if (tree.isEmpty()) {
                 trees.remove(handle);
             }
             long added = edges.size() - edgesBefore;
-            bytes.addAndGet(tree.heapBytes() - bytesBefore + added * INTEREST_BYTES);
+            bytes.addAndGet(tree.heapBytes() - bytesBefore);
             if (interest.neighborhood().isEverywhere()) {
                 plain.addAndGet(added);
                 plainModCount.addAndGet(Math.abs(added));
@@ -92,6 +93,10 @@ public final class DirectInterests {
         } finally {
             lock.writeLock().unlock();
         }
+    }
+
+    private List<EdgeId> singleton(EdgeId edge) {
+        return singletons.computeIfAbsent(edge, List::of);
     }
 
     public long size() {

@@ -13,46 +13,59 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicTree<V> {
 
-    /** The estimated heap size of one tree node in bytes, without the text of its level. */
-    private static final int LEVEL_BYTES = 185;
+    /** The estimated heap size of one level in bytes, without its text. */
+    private static final int LEVEL_BYTES = 90;
 
+    /**
+     * The topic filters that begin with the same levels. If each device has its own topic filter, most maps have at
+     * most one entry. Such maps are immutable, because a {@link HashMap} would be four times as large.
+     */
     private static final class Node<V> {
-        final Map<String, Node<V>> children = new HashMap<>(2);
+        /** The values of the filters that end with the next level, by that level. */
+        Map<String, V> values = Map.of();
 
-        @Nullable
-        V value;
+        /** The filters that continue after the next level, by that level. */
+        Map<String, Node<V>> children = Map.of();
+
+        boolean isEmpty() {
+            return values.isEmpty() && children.isEmpty();
+        }
     }
 
     private final Node<V> root = new Node<>();
     private long bytes;
 
     public V computeIfAbsent(TopicFilter filter, Supplier<V> create) {
+        String[] levels = levels(filter);
         Node<V> node = root;
-        for (String level : levels(filter)) {
-            node = node.children.computeIfAbsent(level, absent -> {
-                bytes += LEVEL_BYTES + level.length();
-                return new Node<>();
-            });
+        for (int depth = 0; depth < levels.length - 1; depth++) {
+            Node<V> child = node.children.get(levels[depth]);
+            if (child == null) {
+                child = new Node<>();
+                node.children = with(node.children, levels[depth], child);
+            }
+            node = child;
         }
-        if (node.value == null) {
-            node.value = create.get();
+        String last = levels[levels.length - 1];
+        V value = node.values.get(last);
+        if (value == null) {
+            value = create.get();
+            node.values = with(node.values, last, value);
         }
-        return node.value;
+        return value;
     }
 
     public @Nullable V get(TopicFilter filter) {
+        String[] levels = levels(filter);
         Node<V> node = root;
-        for (String level : levels(filter)) {
-            node = node.children.get(level);
-            if (node == null) {
-                return null;
-            }
+        for (int depth = 0; node != null && depth < levels.length - 1; depth++) {
+            node = node.children.get(levels[depth]);
         }
-        return node.value;
+        return node == null ? null : node.values.get(levels[levels.length - 1]);
     }
 
     public boolean isEmpty() {
-        return root.children.isEmpty();
+        return root.isEmpty();
     }
 
     public void remove(TopicFilter filter) {
@@ -60,18 +73,41 @@ public final class TopicTree<V> {
     }
 
     private void remove(Node<V> node, String[] levels, int depth) {
-        if (depth == levels.length) {
-            node.value = null;
+        if (depth == levels.length - 1) {
+            node.values = without(node.values, levels[depth]);
             return;
         }
         Node<V> child = node.children.get(levels[depth]);
         if (child != null) {
             remove(child, levels, depth + 1);
-            if (child.value == null && child.children.isEmpty()) {
-                node.children.remove(levels[depth]);
-                bytes -= LEVEL_BYTES + levels[depth].length();
+            if (child.isEmpty()) {
+                node.children = without(node.children, levels[depth]);
             }
         }
+    }
+
+    /** Adds a new level to a map of a node, and returns the map that the node must keep. */
+    private <T> Map<String, T> with(Map<String, T> map, String level, T value) {
+        bytes += LEVEL_BYTES + level.length();
+        if (map.isEmpty()) {
+            return Map.of(level, value);
+        }
+        Map<String, T> larger = map.size() == 1 ? new HashMap<>(map) : map;
+        larger.put(level, value);
+        return larger;
+    }
+
+    /** Removes a level from a map of a node, and returns the map that the node must keep. */
+    private <T> Map<String, T> without(Map<String, T> map, String level) {
+        if (!map.containsKey(level)) {
+            return map;
+        }
+        bytes -= LEVEL_BYTES + level.length();
+        if (map.size() == 1) {
+            return Map.of();
+        }
+        map.remove(level);
+        return map;
     }
 
     private static String[] levels(TopicFilter filter) {
@@ -94,23 +130,31 @@ public final class TopicTree<V> {
         }
         boolean wildcards = from > 0 || name.charAt(0) != '$';
         if (wildcards) {
-            visit(node.children.get("#"), each);
+            visit(node.values.get("#"), each);
         }
         if (from > name.length()) {
-            visit(node, each);
+
             return;
         }
         int slash = name.indexOf('/', from);
         int end = slash < 0 ? name.length() : slash;
-        collect(node.children.get(name.substring(from, end)), name, end + 1, each);
+        follow(node, name.substring(from, end), name, end, each);
         if (wildcards) {
-            collect(node.children.get("+"), name, end + 1, each);
+            follow(node, "+", name, end, each);
         }
     }
 
-    private static <V> void visit(@Nullable Node<V> node, Consumer<V> each) {
-        if (node != null && node.value != null) {
-            each.accept(node.value);
+    /** Visits the matching filters whose next level is {@code level}. The name's level ends at the index {@code end}. */
+    private static <V> void follow(Node<V> node, String level, String name, int end, Consumer<V> each) {
+        collect(node.children.get(level), name, end + 1, each);
+        if (end == name.length()) {
+            visit(node.values.get(level), each);
+        }
+    }
+
+    private static <V> void visit(@Nullable V value, Consumer<V> each) {
+        if (value != null) {
+            each.accept(value);
         }
     }
 
