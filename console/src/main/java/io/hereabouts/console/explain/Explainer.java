@@ -70,7 +70,7 @@ public final class Explainer {
 
     /**
      * Returns whether the client in the question would receive the publication, and why. The call blocks while it reads
-     * the Kafka topics {@code sessions} and {@code interests}, and one partition of {@code filters}.
+     * from Kafka; see {@link Explanation#of}.
      *
      * @throws HttpStatusException 400 if an edge finds the question invalid; 401 or 403 if the asker is not authorized
      *     to see the client or the publisher
@@ -92,7 +92,7 @@ public final class Explainer {
                 .orElse(null);
         TopicName topic = question.topic() == null ? null : TopicName.parse(question.topic());
         Map<Subscription, SubscriptionChecks> routes =
-                Explanation.of(stack, question.client(), entity, topic, clock, asker.disclosure());
+                Explanation.of(stack, question.client(), edge, entity, topic, clock, asker.disclosure());
         WorldReasons reasons = new WorldReasons(
                 world,
                 positions,

@@ -1,5 +1,6 @@
 package io.hereabouts.console.explain;
 
+import io.hereabouts.edgeapi.admin.Diagnosis;
 import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.Step.Check;
@@ -24,6 +25,7 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.Slice;
+import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -36,6 +38,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -112,6 +115,8 @@ public final class Explanation {
     /**
      * Checks a publication against each subscription of a client. Blocks while it reads the current state from Kafka.
      *
+     * @param diagnosis the report of the client's edge, if any. Unless it has the client's subscriptions, this method
+     *     reads the whole Kafka topics {@code sessions} and {@code interests}.
      * @param entity the publication's entity; null for a message without an entity
      * @param topic the publication's topic name; null to skip the check of the topic filters
      * @param clock should agree with Kafka's clock, because it is compared with the timestamps of heartbeats
@@ -121,6 +126,7 @@ public final class Explanation {
     public static Map<Subscription, SubscriptionChecks> of(
             Stack stack,
             String client,
+            Optional<Diagnosis> diagnosis,
             @Nullable EntityId entity,
             @Nullable TopicName topic,
             Clock clock,
@@ -130,39 +136,76 @@ public final class Explanation {
             TopicCatalogue now = stack.topics()
                     .at(GenerationsTopic.read(stack.kafka(), stack.topics(), TIMEOUT)
                             .published());
-            return new Explanation(stack, now, entity, topic, clock).explain(client, disclosure);
+            return new Explanation(stack, now, entity, topic, clock).explain(client, diagnosis, disclosure);
         } catch (KafkaException | ExecutionException e) {
             throw (TimeoutException) new TimeoutException(e.getMessage()).initCause(e);
         }
     }
 
-    private Map<Subscription, SubscriptionChecks> explain(String client, Disclosure disclosure)
+    /**
+     * The routed subscriptions of a client, and its edge.
+     *
+     * @param isRegistered tests whether the interest of a subscription is in the Kafka topic {@code interests}
+     */
+    private record Session(EdgeId edge, List<Subscription> subscriptions, Predicate<Interest> isRegistered) {}
+
+    private static Optional<Session> reportedSession(Diagnosis diagnosis) {
+        if (diagnosis.activeSubscriptions() == null) {
+            return Optional.empty();
+        }
+        List<Subscription> subscriptions = new ArrayList<>();
+        try {
+            for (String encoded : diagnosis.activeSubscriptions()) {
+                var stored = Framing.decode(Base64.getDecoder().decode(encoded), StoredSubscription.class);
+                SubscriptionCodec.decode(diagnosis.client().id(), stored).ifPresent(subscriptions::add);
+            }
+        } catch (UndecodableException e) {
+            return Optional.empty();
+        }
+        return Optional.of(new Session(EdgeId.of(diagnosis.client().edge()), subscriptions, active -> true));
+    }
+
+    private Session storedSession(StoredClaim owner) {
+        EdgeId edge = EdgeId.of(owner.edge());
+        List<Subscription> subscriptions = SubscriptionCodec.decode(owner).stream()
+                .filter(Subscription::isRouted)
+                .toList();
+        Set<String> keys = new HashSet<>();
+        subscriptions.forEach(each -> keys.add(text(Keys.interest(each.interest(edge)))));
+        Map<String, ConsumerRecord<byte[], byte[]>> interests = new HashMap<>();
+        TopicReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
+        return new Session(edge, subscriptions, interest -> interests.containsKey(text(Keys.interest(interest))));
+    }
+
+    private Map<Subscription, SubscriptionChecks> explain(
+            String client, Optional<Diagnosis> diagnosis, Disclosure disclosure)
             throws InterruptedException, ExecutionException {
-        StoredSessions sessions = StoredSessions.read(kafka, topics, client::equals);
-        StoredClaim owner = sessions.owner(client).orElse(null);
-        List<Subscription> subscriptions = owner == null
-                ? List.of()
-                : SubscriptionCodec.decode(owner).stream()
-                        .filter(Subscription::isRouted)
-                        .sorted(Comparator.comparing(each -> SubscriptionCodec.part(each.key())))
-                        .toList();
-        if (owner == null || subscriptions.isEmpty()) {
+        EdgeRegistry edges = edges();
+        Session session = diagnosis
+                .flatMap(Explanation::reportedSession)
+                // A field edge has no lease, and its subscriptions are not routed through Kafka.
+                .filter(reported -> edges.lease(reported.edge()) != null)
+                .or(() -> StoredSessions.read(kafka, topics, client::equals)
+                        .owner(client)
+                        .map(this::storedSession))
+                .orElse(null);
+        if (session == null || session.subscriptions().isEmpty()) {
             return Map.of();
         }
-        EdgeId edge = EdgeId.of(owner.edge());
+        EdgeId edge = session.edge();
+        List<Subscription> subscriptions = session.subscriptions().stream()
+                .sorted(Comparator.comparing(each -> SubscriptionCodec.part(each.key())))
+                .toList();
         Set<String> keys = new HashSet<>();
         Set<NeighborhoodId> shared = new HashSet<>();
         for (Subscription subscription : subscriptions) {
             Interest interest = subscription.interest(edge);
-            Stream.of(Keys.interest(interest), Keys.filterInterest(interest), Keys.slice(interest.neighborhood()))
+            Stream.of(Keys.filterInterest(interest), Keys.slice(interest.neighborhood()))
                     .forEach(key -> keys.add(text(key)));
             if (interest.isShared()) {
                 shared.add(interest.neighborhood());
             }
         }
-        Map<String, ConsumerRecord<byte[], byte[]>> interests = new HashMap<>();
-        TopicReader.readAll(kafka, topics.interests(), latest(interests, key -> keys.contains(text(key))));
-        EdgeRegistry edges = edges();
         Map<String, ConsumerRecord<byte[], byte[]>> applicable = new HashMap<>();
         TopicReader.read(
                 kafka,
@@ -185,7 +228,7 @@ public final class Explanation {
             if (matches.isEmpty() || matches.get().result() == Result.PASSED) {
                 steps.add(lease(interest.edge(), edges));
                 steps.add(
-                        interests.containsKey(text(Keys.interest(interest)))
+                        session.isRegistered().test(interest)
                                 ? routing(true, "the edge has registered its interest in Kafka")
                                 : routing(false, "edge " + edge + " has not registered the subscription in Kafka yet"));
                 if (interest.neighborhood().hasMembers() && entity == null) {

@@ -160,8 +160,7 @@ public final class EdgeRoutes {
                 metrics.value("lag"),
                 metrics.drops(),
                 sessions.directory()
-                        .all()
-                        .filter(each -> UplinkProtocol.isFieldEdge(each.client()))
+                        .withPrefix(UplinkProtocol.CLIENT_PREFIX)
                         .map(this::fieldEdge)
                         .toList(),
                 refusals.recent());

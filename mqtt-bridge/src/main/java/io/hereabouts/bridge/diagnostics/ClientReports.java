@@ -18,6 +18,7 @@ import io.hereabouts.edgeapi.admin.Step;
 import io.hereabouts.edgeapi.admin.SubscriptionChecks;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.DeviceMessage;
@@ -28,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +39,6 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class ClientReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int SLICE = 100;
+    private static final long MAX_REPORTED_SUBSCRIPTION_BYTES = 1 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final EdgeLoop loop;
@@ -128,17 +130,18 @@ public final class ClientReports {
      */
     public EdgePage<SubscriptionInfo> subscriptions(
             EdgeId edge, @Nullable String client, Paging paging, Disclosure disclosure) {
-        List<String> clients = client == null
-                ? sessions.all().map(ClientDirectory.Entry::client).toList()
-                : List.of(client);
-        List<Integer> counts = inSlices(clients, subscriptions.table()::countOf);
-        Stream<String> subscribers = IntStream.range(0, clients.size())
-                .filter(i -> counts.get(i) > 0)
-                .mapToObj(clients::get);
+        SubscriptionTable table = subscriptions.table();
+        int total = Futures.await(
+                loop.query(() -> client == null ? table.size() : table.countOf(client)),
+                TIMEOUT,
+                "count subscriptions");
+        Stream<String> subscribers = client == null
+                ? sessions.all().map(ClientDirectory.Entry::client).filter(table::isSubscriber)
+                : Stream.of(client);
         Stream<Served> candidates =
                 subscribers.filter(each -> paging.reaches(sortKey(edge, each))).flatMap(each -> served(each).stream());
         return EdgePage.of(
-                counts.stream().mapToInt(Integer::intValue).sum(),
+                total,
                 paging.page(
                         candidates,
                         each -> sortKey(edge, each.subscription().client()),
@@ -176,8 +179,9 @@ public final class ClientReports {
                     .ifPresent(point -> all.putIfAbsent("location", point.toString()));
         }
         ClientInfo client = inSlices(List.of(session), this::info).get(0);
+        List<String> active = encodeIfActive(served(session.client()));
         if (all.isEmpty()) {
-            return new Diagnosis(client, null, null, List.of(), List.of());
+            return new Diagnosis(client, null, null, List.of(), List.of(), active);
         }
         Probe probe = Probe.of(all);
         return new Diagnosis(
@@ -188,7 +192,25 @@ public final class ClientReports {
                         loop.query(() -> access.objections(session.client(), probe, disclosure)),
                         TIMEOUT,
                         "check a publication"),
-                check(session.client(), probe, disclosure));
+                check(session.client(), probe, disclosure),
+                active);
+    }
+
+    /** Returns the value of {@link Diagnosis#activeSubscriptions}. */
+    private static @Nullable List<String> encodeIfActive(List<Served> all) {
+        if (all.stream().anyMatch(each -> !each.waitingFor().equals("nothing"))
+                || all.stream().mapToLong(each -> each.subscription().bytes()).sum()
+                        > MAX_REPORTED_SUBSCRIPTION_BYTES) {
+            return null;
+        }
+        return all.stream()
+                .map(Served::subscription)
+                .filter(Subscription::isRouted)
+                // The region is left out, because it would disclose where the entity of a geofence is.
+                .map(each -> each.changesRegion() ? each.routedFor(null) : each)
+                .map(SubscriptionCodec::encode)
+                .map(Base64.getEncoder()::encodeToString)
+                .toList();
     }
 
     private <T, R> List<R> inSlices(List<T> all, Function<T, R> onLoop) {

@@ -45,6 +45,12 @@ public final class ClientDirectory {
         return entries.values().stream();
     }
 
+    /** Returns the entries whose client id begins with the prefix, without visiting the other entries. */
+    public Stream<Entry> withPrefix(String prefix) {
+        return entries.tailMap(prefix).values().stream()
+                .takeWhile(each -> each.client().startsWith(prefix));
+    }
+
     /**
      * Returns about {@code limit} entries whose client ids follow the given one, in order. The page continues past the
      * overlong client ids that version 3.0.0 has stored, because the last id of a page has to fit into a URL.

@@ -3,11 +3,16 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.console.explain.Explanation;
+import io.hereabouts.edgeapi.admin.ClientInfo;
+import io.hereabouts.edgeapi.admin.Diagnosis;
 import io.hereabouts.edgeapi.admin.Disclosure;
 import io.hereabouts.edgeapi.admin.Step;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -24,6 +29,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
@@ -51,6 +59,27 @@ class ExplanationIT {
         assertThat(lease(router, renewedAt + 120_000))
                 .isEqualTo(Step.of(
                         Step.Check.ROUTING, false, "the client's edge east has sent no heartbeat for 120 s; start it"));
+    }
+
+    @Test
+    void shouldTakeTheSubscriptionsFromALiveEdgeInsteadOfKafka() throws Exception {
+        KafkaConnection kafka = KafkaConnection.to(broker.bootstrapServers());
+        subscribeAndRenew(kafka);
+        var reported = Subscription.plain(
+                "car", SubscribedFilter.parse("b"), new Subscription.Options(1, false, false, 0, null));
+        var diagnosis = new Diagnosis(
+                new ClientInfo("car", EDGE.value(), null, false, null, null, 1, 0, 0, null),
+                null,
+                null,
+                List.of(),
+                List.of(),
+                List.of(Base64.getEncoder().encodeToString(SubscriptionCodec.encode(reported))));
+        var stack = new Explanation.Stack(kafka, topics, Duration.ofMinutes(2));
+
+        var checks =
+                Explanation.of(stack, "car", Optional.of(diagnosis), null, null, Clock.systemUTC(), Disclosure.ALL);
+
+        assertThat(checks).containsOnlyKeys(reported);
     }
 
     /** Stores a session with a subscription, and renews the edge's lease. Returns the Kafka timestamp of the lease. */
@@ -94,6 +123,7 @@ class ExplanationIT {
         return Explanation.of(
                         new Explanation.Stack(router.kafka(), router.topics(), router.edgeTimeout()),
                         "car",
+                        Optional.empty(),
                         EntityId.of("zone/1"),
                         null,
                         clock,

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -374,6 +375,7 @@ class SharedSubscriptionIT {
         List<SubscriptionChecks> paths = List.copyOf(Explanation.of(
                         new Explanation.Stack(stack.kafka, stack.topics, Duration.ofSeconds(30)),
                         client,
+                        Optional.empty(),
                         EntityId.of(entity),
                         TopicName.parse("real/x"),
                         Clock.systemUTC(),

@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param location the publication's location as WKT: the given one, that of the device rule, or the entity's point
  * @param access the authorization checks that did not pass, for the client as a publisher and as a subscriber
  * @param checks the results for each subscription of the client whose topic filter matches
+ * @param activeSubscriptions the client's routed subscriptions as Base64 of their stored form, which spares the caller
+ *     reading all sessions from Kafka; null if any of them is not active, or if they are too large
  */
 public record Diagnosis(
         ClientInfo client,
         @Nullable RuleReport deviceRule,
         @Nullable String location,
         List<Step> access,
-        List<SubscriptionChecks> checks) {}
+        List<SubscriptionChecks> checks,
+        @Nullable List<String> activeSubscriptions) {}
