@@ -186,7 +186,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 generations));
 
         // The sessions are restored now, so the edge can begin to serve them.
-        store.withdrawStale();
+        loop.execute(interests::withdrawStale);
         var control = new ControlRecords(
                 interests, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
         consumer.follow(dispatcher, control, subscribers.shared::capacity);

@@ -109,7 +109,7 @@ final class GenerationChange implements AutoCloseable {
      */
     private void tick() {
         int next = known.next().orElse(known.current()).number();
-        // The lease is tested first, because areActiveIn scans all interests and is needed only during an expansion.
+        // The lease is tested first, because areActiveIn scans all requests and is needed only during an expansion.
         if (!lease.isReadyFor(next) && interests.areActiveIn(next)) {
             lease.readyFor(next);
         }

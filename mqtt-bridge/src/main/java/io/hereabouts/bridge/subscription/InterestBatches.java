@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.model.interest.Interest;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -17,10 +18,14 @@ final class InterestBatches {
     /** The request id of a withdrawal, which gets no answer. */
     static final long NO_REQUEST = 0;
 
+    /** The limit on withdrawals of direct interests in a batch, so that no request waits behind those of a whole fleet. */
+    static final int MAX_WITHDRAWALS = 2_000;
+
     private record Write(long requestId, Runnable send) {}
 
     private final Executor loop;
     private final Map<Interest, Write> next = new LinkedHashMap<>();
+    private final Map<Interest, Runnable> directWithdrawals = new LinkedHashMap<>();
     private long awaited = NO_REQUEST;
     /** Whether the next batch should be sent as soon as the previous batch has ended. */
     private boolean isDue;
@@ -33,8 +38,14 @@ final class InterestBatches {
 
     /** Adds a request or a withdrawal to the next batch, in place of any unsent write of the same interest. */
     void add(Interest interest, long requestId, Runnable send) {
+        if (requestId == NO_REQUEST && interest.isDirect()) {
+            next.remove(interest);
+            directWithdrawals.put(interest, send);
+            return;
+        }
+        directWithdrawals.remove(interest);
         next.put(interest, new Write(requestId, send));
-        isDue |= requestId != NO_REQUEST || !interest.isDirect();
+        isDue = true;
         schedule();
     }
 
@@ -49,12 +60,12 @@ final class InterestBatches {
     /** Stops waiting for the previous batch, whose requests may never be answered. Must be called periodically. */
     void tick() {
         awaited = NO_REQUEST;
-        isDue = !next.isEmpty();
+        isDue = !isEmpty();
         schedule();
     }
 
     boolean isEmpty() {
-        return next.isEmpty();
+        return next.isEmpty() && directWithdrawals.isEmpty();
     }
 
     /** Sends the batch after the tasks that are queued on the edge loop, so that it includes their writes. */
@@ -68,6 +79,11 @@ final class InterestBatches {
     private void send() {
         scheduled = false;
         isDue = false;
+        Iterator<Runnable> withdrawals = directWithdrawals.values().iterator();
+        for (int i = 0; i < MAX_WITHDRAWALS && withdrawals.hasNext(); i++) {
+            withdrawals.next().run();
+            withdrawals.remove();
+        }
         for (Write write : next.values()) {
             write.send().run();
             if (write.requestId() != NO_REQUEST) {

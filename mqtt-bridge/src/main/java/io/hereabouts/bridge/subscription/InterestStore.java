@@ -14,14 +14,14 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.security.SecureRandom;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Connects the edge's {@link Interests} to the Kafka topic {@code interests}. The store retries unanswered
- * requests, and withdraws the unused interests that the edge left behind before a restart. After its construction, it
+ * requests, and reads the interests that the edge left behind before a restart. After its construction, it
  * is confined to the edge loop.
  */
 public final class InterestStore {
@@ -29,10 +29,7 @@ public final class InterestStore {
     private static final Logger LOG = LoggerFactory.getLogger(InterestStore.class);
 
     private final Fencing fencing;
-    private final EdgeConfig config;
-    private final EdgeLoop loop;
     private final EdgeMetrics metrics;
-    private final InterestWriter writer;
     private final Interests interests;
 
     /**
@@ -48,10 +45,7 @@ public final class InterestStore {
             InterestWriter writer,
             Generations generations) {
         this.fencing = lifecycle.fencing();
-        this.config = config;
-        this.loop = loop;
         this.metrics = metrics;
-        this.writer = writer;
         this.interests = new Interests(
                 config.edge(),
                 writer,
@@ -59,6 +53,8 @@ public final class InterestStore {
                 config.tuning().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
         WithdrawnInterestReader withdrawn = WithdrawnInterestReader.follow(lifecycle, config);
+        // The reader above has started first, so that no tombstone of an inherited interest is missed.
+        interests.inherit(readStored(config));
 
         loop.every(EdgeLoop.TICK, () -> interests.tick(MONOTONIC.millis()));
         loop.every(config.tuning().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
@@ -70,31 +66,16 @@ public final class InterestStore {
         return interests;
     }
 
-    /**
-     * Withdraws the interests from before the edge's restart that no restored session needs. Otherwise routers would
-     * keep choosing this edge for shared subscription groups that have no member here. This method blocks on Kafka, so
-     * it must not run on the edge loop.
-     */
-    public void withdrawStale() {
-        List<StoredInterest> found = StoredInterest.find(config.kafka(), config.topics(), config.edge());
-        loop.execute(() -> found.forEach(this::withdrawUnlessHeld));
-    }
-
-    private void withdrawUnlessHeld(StoredInterest stored) {
-        try {
-            Interest interest = Keys.parseInterest(stored.key().array());
-            if (interests.contains(interest)) {
-                return;
+    private static Set<Interest> readStored(EdgeConfig config) {
+        Set<Interest> found = new HashSet<>();
+        for (StoredInterest stored : StoredInterest.find(config.kafka(), config.topics(), config.edge())) {
+            try {
+                found.add(Keys.parseInterest(stored.key().array()));
+            } catch (UndecodableException e) {
+                LOG.warn("Skipping an interest of an earlier run: {}", e.getMessage());
             }
-            if (interest.isShared()) {
-                // The group is remembered, because routers may keep choosing this edge for a while, and those
-                // deliveries must be rerouted.
-                interests.groups().leave(interest.group());
-            }
-            writer.withdraw(interest);
-        } catch (UndecodableException e) {
-            LOG.warn("Skipping an interest of an earlier run: {}", e.getMessage());
         }
+        return found;
     }
 
     private void renew(Set<Interest> withdrawn) {

@@ -4,6 +4,7 @@ import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.SystemTopics;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is retried until the interest is <em>active</em>: the resolver of each generation has answered, and
  * routers have applied every position in that answer. When a router advances, only the interests that wait for that
  * router are examined. Times are passed as arguments, in milliseconds. Confined to the edge loop.
+ *
+ * <p>After a restart or for a new generation, plain interests that Kafka already has are not written again. They share
+ * one {@linkplain #requestBarrier request for a barrier}.
  */
 public final class Interests {
 
@@ -64,7 +68,22 @@ public final class Interests {
     /** A partition of the Kafka topic {@code filters}, and an offset in it. */
     private record Position(int partition, long offset) {}
 
+    /** An interest that has holders. An edge can have a million of these, and nearly all are active. */
     private static final class State {
+        final String descriptor;
+        int holders;
+
+        /** The interest's own request, or a shared request for a barrier. Null means that the interest is active. */
+        @Nullable
+        Request request;
+
+        State(String descriptor) {
+            this.descriptor = descriptor;
+        }
+    }
+
+    /** The progress of an interest toward being active. */
+    private static final class Request {
         final Interest interest;
         final String descriptor;
         final Set<Waiter> waiters = new LinkedHashSet<>(2);
@@ -72,7 +91,6 @@ public final class Interests {
         /** The tasks to run when the interest becomes active or is refused; see {@link #whenSettled}. */
         final Set<Runnable> watchers = new LinkedHashSet<>(2);
 
-        int holders;
         long requestId;
         long sentAt;
         long pauseMillis;
@@ -94,7 +112,7 @@ public final class Interests {
         /** The generations in which the interest is active. */
         final Set<Integer> active = new HashSet<>(2);
 
-        State(Interest interest, String descriptor) {
+        Request(Interest interest, String descriptor) {
             this.interest = interest;
             this.descriptor = descriptor;
         }
@@ -105,11 +123,11 @@ public final class Interests {
     private final AppliedPositions applied = new AppliedPositions();
     private final long retryMillis;
     private final Map<Interest, State> states = new HashMap<>();
-    private final Map<Long, State> requested = new HashMap<>();
-    private final Deadlines<State> retries = new Deadlines<>();
+    private final Map<Long, Request> requested = new HashMap<>();
+    private final Deadlines<Request> retries = new Deadlines<>();
 
     /** For each partition of {@code filters}, the interests that wait for a router, ordered by the awaited offset. */
-    private final Map<AppliedPositions.Partition, Deadlines<State>> unapplied = new LinkedHashMap<>();
+    private final Map<AppliedPositions.Partition, Deadlines<Request>> unapplied = new LinkedHashMap<>();
 
     private final Map<NeighborhoodId, Integer> interestsByNeighborhood = new HashMap<>();
     private final KnownGroups groups = new KnownGroups();
@@ -121,6 +139,10 @@ public final class Interests {
      */
     private final List<Interest> admitted = new ArrayList<>();
 
+    /** The interests that an earlier run of this edge has left in Kafka, and that have had no holder in this run. */
+    private Set<Interest> inherited = new HashSet<>();
+
+    private @Nullable Request barrierOfInherited;
     private List<Integer> generations;
     private long lastRequestId;
 
@@ -162,6 +184,27 @@ public final class Interests {
         return new Interest(id, SystemTopics.ACCESS, edge);
     }
 
+    /** Takes ownership of the set of this edge's interests in Kafka. Must be called before any interest is acquired. */
+    void inherit(Set<Interest> stored) {
+        inherited = stored;
+    }
+
+    /**
+     * Withdraws the {@linkplain #inherit inherited} interests that no restored session needs. Otherwise routers would
+     * keep choosing this edge for shared subscription groups that have no member here.
+     */
+    public void withdrawStale() {
+        for (Interest interest : inherited) {
+            if (interest.isShared()) {
+                // The group is remembered, because routers may keep choosing this edge for a while, and those
+                // deliveries must be rerouted.
+                groups.leave(interest.group());
+            }
+            requests.withdraw(interest);
+        }
+        inherited = new HashSet<>();
+    }
+
     /** Adds a holder that does not wait for the interest. The first holder causes a request. */
     public void acquire(Interest interest, String descriptor, long now) {
         acquire(interest, descriptor, now, null);
@@ -173,36 +216,68 @@ public final class Interests {
      * @param waiter is notified when the interest is active or refused, possibly during this call; may be null
      */
     void acquire(Interest interest, String descriptor, long now, @Nullable Waiter waiter) {
-        State state = states.computeIfAbsent(interest, i -> new State(interest, descriptor));
-        if (state.holders == 0) {
+        State state = states.computeIfAbsent(interest, i -> new State(descriptor));
+        if (state.holders++ == 0) {
             interestsByNeighborhood.merge(interest.neighborhood(), 1, Integer::sum);
+            if (interest.isShared()) {
+                groups.join(interest.group());
+            }
+            state.request = inherited.remove(interest) && isPlain(interest)
+                    ? barrierOfInherited(now)
+                    : new Request(interest, descriptor);
         }
-        if (state.holders++ == 0 && interest.isShared()) {
-            groups.join(interest.group());
-        }
-        if (isActive(state)) {
+        Request request = openRequest(interest);
+        if (request == null) {
             if (waiter != null) {
                 waiter.active();
             }
             return;
         }
         if (waiter != null) {
-            state.waiters.add(waiter);
-            if (retries.contains(state)) {
-                retries.put(state, state.sentAt + retryMillis);
+            request.waiters.add(waiter);
+            if (retries.contains(request)) {
+                retries.put(request, request.sentAt + retryMillis);
             }
         }
         lastTime = now;
         String user = waiter == null ? null : waiter.user();
         // If the interest's request is still waiting for space in another user's window (see RequestWindows), it moves
         // to the window of this holder's user. It then does not wait behind the other user's requests.
-        if (state.holders == 1 || (state.requestId == 0 && !Objects.equals(user, state.user))) {
-            leaveWindow(state);
-            state.user = user;
+        if (request.requestId == 0 && (state.holders == 1 || !Objects.equals(user, request.user))) {
+            leaveWindow(request);
+            request.user = user;
             if (user == null || windows.add(user, interest)) {
-                send(state, now);
+                send(request, now);
             }
         }
+    }
+
+    private static boolean isPlain(Interest interest) {
+        return interest.isDirect() && interest.neighborhood().isEverywhere();
+    }
+
+    private Request barrierOfInherited(long now) {
+        if (barrierOfInherited == null) {
+            barrierOfInherited = requestBarrier(now);
+        }
+        return barrierOfInherited;
+    }
+
+    /**
+     * Requests a temporary plain interest that no publication matches. All plain interests are in one partition of
+     * {@code interests}, so when the temporary interest is active, all plain interests before it are active too.
+     */
+    private Request requestBarrier(long now) {
+        TopicFilter unique = TopicFilter.parse(SystemTopics.ACCESS + "/" + lastRequestId);
+        Request barrier = new Request(new Interest(NeighborhoodId.EVERYWHERE, unique, edge), "");
+        send(barrier, now);
+        return barrier;
+    }
+
+    /** Returns the request that an interest waits for; null if the interest is active or has no holder. */
+    private @Nullable Request openRequest(Interest interest) {
+        State state = states.get(interest);
+        return state == null || state.request == null || isActive(state.request) ? null : state.request;
     }
 
     /**
@@ -212,18 +287,18 @@ public final class Interests {
      */
     private void sendAdmitted() {
         for (Interest interest : admitted) {
-            State state = states.get(interest);
-            if (state != null && state.requestId == 0) {
-                send(state, lastTime);
+            Request request = openRequest(interest);
+            if (request != null && request.requestId == 0) {
+                send(request, lastTime);
             }
         }
         admitted.clear();
     }
 
-    private void leaveWindow(State state) {
-        if (state.user != null) {
-            windows.remove(state.user, state.interest).ifPresent(admitted::add);
-            state.user = null;
+    private void leaveWindow(Request request) {
+        if (request.user != null) {
+            windows.remove(request.user, request.interest).ifPresent(admitted::add);
+            request.user = null;
         }
     }
 
@@ -237,8 +312,9 @@ public final class Interests {
         if (state == null) {
             throw new IllegalStateException("nobody holds " + interest);
         }
-        if (waiter != null) {
-            state.waiters.remove(waiter);
+        Request request = state.request;
+        if (request != null && waiter != null) {
+            request.waiters.remove(waiter);
         }
         if (--state.holders == 0) {
             states.remove(interest);
@@ -247,10 +323,12 @@ public final class Interests {
             if (interest.isShared()) {
                 groups.leave(interest.group());
             }
-            endRequest(state);
-            notifyWatchers(state);
+            if (request != null && request.interest.equals(interest)) {
+                endRequest(request);
+                notifyWatchers(request);
+                leaveWindow(request);
+            }
             requests.withdraw(interest);
-            leaveWindow(state);
         }
     }
 
@@ -260,35 +338,56 @@ public final class Interests {
         if (state == null) {
             return false;
         }
-        endRequest(state);
-        state.requestId = 0;
-        state.answers.clear();
-        state.active.clear();
-        send(state, now);
+        if (state.request == null || !state.request.interest.equals(interest)) {
+            state.request = new Request(interest, state.descriptor);
+        }
+        Request request = state.request;
+        endRequest(request);
+        request.requestId = 0;
+        request.answers.clear();
+        request.active.clear();
+        send(request, now);
         return true;
     }
 
     /** Sets the generations in which interests must be active. Requests each interest that is not active in all. */
     public void generations(List<Integer> wanted, long now) {
+        if (!generations.containsAll(wanted)) {
+            requestActiveInterests(now);
+        }
         generations = List.copyOf(wanted);
         applied.retain(generations);
         unapplied.keySet().removeIf(partition -> !generations.contains(partition.generation()));
-        states.forEach((interest, state) -> {
-            state.answers.keySet().retainAll(generations);
-            state.active.retainAll(generations);
-            state.pauseMillis = retryMillis;
-            if (!isActive(state) && !requested.containsKey(state.requestId)) {
-                state.requestId = 0;
-                send(state, now);
-            }
-        });
-        for (State state : List.copyOf(requested.values())) {
-            if (retries.contains(state)) {
-                retries.put(state, state.sentAt + retryMillis);
-                activateIfApplied(state);
+        for (Request request : List.copyOf(requested.values())) {
+            request.answers.keySet().retainAll(generations);
+            request.active.retainAll(generations);
+            request.pauseMillis = retryMillis;
+            if (retries.contains(request)) {
+                retries.put(request, request.sentAt + retryMillis);
+                activateIfApplied(request);
             }
         }
         sendAdmitted();
+    }
+
+    /** Requests the active interests again, because a generation is about to be added. */
+    private void requestActiveInterests(long now) {
+        barrierOfInherited = null;
+        Request barrier = null;
+        for (Map.Entry<Interest, State> each : states.entrySet()) {
+            State state = each.getValue();
+            if (state.request != null && !isActive(state.request)) {
+                continue;
+            }
+            if (isPlain(each.getKey())) {
+                barrier = barrier == null ? requestBarrier(now) : barrier;
+                state.request = barrier;
+            } else {
+                state.request = new Request(each.getKey(), state.descriptor);
+                send(state.request, now);
+            }
+            state.request.active.addAll(generations);
+        }
     }
 
     /**
@@ -296,9 +395,10 @@ public final class Interests {
      * generations is also active in this one.
      */
     public boolean areActiveIn(int generation) {
-        return states.values().stream()
-                .allMatch(state -> state.active.contains(generation)
-                        || !generations.stream().allMatch(g -> g == generation || state.active.contains(g)));
+        return generations.contains(generation)
+                && requested.values().stream()
+                        .allMatch(request -> request.active.contains(generation)
+                                || !generations.stream().allMatch(g -> g == generation || request.active.contains(g)));
     }
 
     /**
@@ -311,19 +411,19 @@ public final class Interests {
      */
     public void resolved(
             long requestId, int generation, ReasonCode reasonCode, String reason, Map<Integer, Long> offsets) {
-        State state = requested.get(requestId);
-        if (state == null || !generations.contains(generation)) {
+        Request request = requested.get(requestId);
+        if (request == null || !generations.contains(generation)) {
             return;
         }
         boolean isTemporary = reasonCode == ReasonCode.SERVER_UNAVAILABLE;
-        state.refused = reasonCode != ReasonCode.SUCCESS && !isTemporary;
-        if (state.refused) {
-            notifyWatchers(state);
+        request.refused = reasonCode != ReasonCode.SUCCESS && !isTemporary;
+        if (request.refused) {
+            notifyWatchers(request);
         }
         if (reasonCode != ReasonCode.SUCCESS) {
-            leaveWindow(state);
-            List<Waiter> waiters = List.copyOf(state.waiters);
-            state.waiters.clear();
+            leaveWindow(request);
+            List<Waiter> waiters = List.copyOf(request.waiters);
+            request.waiters.clear();
             // A SUBACK cannot have the reason code Server unavailable.
             waiters.forEach(w -> w.refused(isTemporary ? ReasonCode.QUOTA_EXCEEDED : reasonCode, reason));
             return;
@@ -333,12 +433,12 @@ public final class Interests {
                 .toList();
         // If a retry for a direct interest gets a second answer, the first answer is kept. Each answer names a barrier
         // at a later offset of "filters", and a lagging router might never reach the latest one.
-        state.answers.merge(
+        request.answers.merge(
                 generation,
                 positions,
                 (earlier, later) ->
-                        state.interest.isDirect() && sumOfOffsets(earlier) < sumOfOffsets(later) ? earlier : later);
-        activateIfApplied(state);
+                        request.interest.isDirect() && sumOfOffsets(earlier) < sumOfOffsets(later) ? earlier : later);
+        activateIfApplied(request);
     }
 
     private static long sumOfOffsets(List<Position> positions) {
@@ -362,22 +462,22 @@ public final class Interests {
     public void tick(long now) {
         lastTime = now;
         sendAdmitted();
-        retries.takeDue(now, state -> {
-            state.pauseMillis =
-                    state.waiters.isEmpty() ? Math.min(2 * state.pauseMillis, LONGEST_PAUSE_MILLIS) : retryMillis;
-            send(state, now);
+        retries.takeDue(now, request -> {
+            request.pauseMillis =
+                    request.waiters.isEmpty() ? Math.min(2 * request.pauseMillis, LONGEST_PAUSE_MILLIS) : retryMillis;
+            send(request, now);
         });
     }
 
     /** Describes why an interest is not active yet. Returns "nothing" if it is active. */
     String waitingFor(Interest interest) {
-        State state = states.get(interest);
-        if (state == null || isActive(state)) {
+        Request request = openRequest(interest);
+        if (request == null) {
             return "nothing";
         }
         return generations.stream()
-                .filter(generation -> !state.active.contains(generation))
-                .map(generation -> waitingFor(generation, state.answers.get(generation)))
+                .filter(generation -> !request.active.contains(generation))
+                .map(generation -> waitingFor(generation, request.answers.get(generation)))
                 .collect(Collectors.joining("; "));
     }
 
@@ -400,8 +500,8 @@ public final class Interests {
      * is no longer open.
      */
     public @Nullable NeighborhoodId requested(long requestId) {
-        State state = requested.get(requestId);
-        return state == null ? null : state.interest.neighborhood();
+        Request request = requested.get(requestId);
+        return request == null ? null : request.interest.neighborhood();
     }
 
     /** Returns the neighborhoods of all interests, whether they are active or not. */
@@ -415,8 +515,8 @@ public final class Interests {
 
     /** Returns whether there is nothing to wait for, because the interest is active, refused or without a holder. */
     boolean isSettled(Interest interest) {
-        State state = states.get(interest);
-        return state == null || state.refused || isActive(state);
+        Request request = openRequest(interest);
+        return request == null || request.refused;
     }
 
     /**
@@ -424,12 +524,12 @@ public final class Interests {
      * equals an already registered task is ignored.
      */
     void whenSettled(Interest interest, Runnable task) {
-        Objects.requireNonNull(states.get(interest)).watchers.add(task);
+        Objects.requireNonNull(openRequest(interest)).watchers.add(task);
     }
 
-    private static void notifyWatchers(State state) {
-        state.watchers.forEach(Runnable::run);
-        state.watchers.clear();
+    private static void notifyWatchers(Request request) {
+        request.watchers.forEach(Runnable::run);
+        request.watchers.clear();
     }
 
     boolean contains(Interest interest) {
@@ -445,44 +545,51 @@ public final class Interests {
         return requested.size();
     }
 
-    private boolean isActive(State state) {
-        return state.active.containsAll(generations);
+    private boolean isActive(Request request) {
+        return request.active.containsAll(generations);
     }
 
-    private void send(State state, long now) {
+    private void send(Request request, long now) {
         // A retried request for an interest keeps its id. Otherwise every answer of a slow resolver would refer to an
         // outdated id.
-        if (state.requestId == 0) {
-            state.requestId = ++lastRequestId;
-            state.pauseMillis = retryMillis;
-            requested.put(state.requestId, state);
+        if (request.requestId == 0) {
+            request.requestId = ++lastRequestId;
+            request.pauseMillis = retryMillis;
+            requested.put(request.requestId, request);
         }
-        state.sentAt = now;
-        retries.put(state, now + state.pauseMillis);
-        requests.request(state.interest, state.descriptor, state.requestId, state.user);
+        request.sentAt = now;
+        retries.put(request, now + request.pauseMillis);
+        requests.request(request.interest, request.descriptor, request.requestId, request.user);
     }
 
-    private void endRequest(State state) {
-        if (requested.remove(state.requestId) != null) {
-            retries.remove(state);
-            unapplied.values().forEach(waiting -> waiting.remove(state));
-            requests.ended(state.interest, state.requestId);
+    private void endRequest(Request request) {
+        if (requested.remove(request.requestId) != null) {
+            retries.remove(request);
+            unapplied.values().forEach(waiting -> waiting.remove(request));
+            requests.ended(request.interest, request.requestId);
         }
     }
 
-    private void activateIfApplied(State state) {
-        state.answers.forEach((generation, positions) -> {
-            if (areAppliedOrWatch(state, generation, positions)) {
-                state.active.add(generation);
+    private void activateIfApplied(Request request) {
+        request.answers.forEach((generation, positions) -> {
+            if (areAppliedOrWatch(request, generation, positions)) {
+                request.active.add(generation);
             }
         });
-        state.answers.keySet().removeAll(state.active);
-        if (isActive(state)) {
-            endRequest(state);
-            leaveWindow(state);
-            notifyWatchers(state);
-            List<Waiter> waiters = List.copyOf(state.waiters);
-            state.waiters.clear();
+        request.answers.keySet().removeAll(request.active);
+        if (isActive(request)) {
+            endRequest(request);
+            State state = states.get(request.interest);
+            if (state == null) {
+                // Only the temporary interest of a barrier has no holder.
+                requests.withdraw(request.interest);
+            } else {
+                state.request = null;
+            }
+            leaveWindow(request);
+            notifyWatchers(request);
+            List<Waiter> waiters = List.copyOf(request.waiters);
+            request.waiters.clear();
             waiters.forEach(Waiter::active);
         }
     }
@@ -491,14 +598,14 @@ public final class Interests {
      * Returns whether routers have applied all the positions. If not, registers the interest to be examined again when
      * the first missing position is applied.
      */
-    private boolean areAppliedOrWatch(State state, int generation, List<Position> positions) {
+    private boolean areAppliedOrWatch(Request request, int generation, List<Position> positions) {
         for (Position position : positions) {
             if (!applied.covers(generation, position.partition(), position.offset())) {
                 unapplied
                         .computeIfAbsent(
                                 new AppliedPositions.Partition(generation, position.partition()),
                                 absent -> new Deadlines<>())
-                        .put(state, position.offset());
+                        .put(request, position.offset());
                 return false;
             }
         }

@@ -71,7 +71,8 @@ final class WithdrawnInterestReader {
         Set<Interest> still = new HashSet<>(withdrawn);
         still.retainAll(before);
         withdrawn.removeAll(still);
-        before = Set.copyOf(withdrawn);
+        // Set.copyOf probes linearly, which is slow for the consecutive hash codes of numbered topic filters.
+        before = new HashSet<>(withdrawn);
         return still;
     }
 }

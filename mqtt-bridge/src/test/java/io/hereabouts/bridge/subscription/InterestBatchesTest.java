@@ -22,7 +22,7 @@ class InterestBatchesTest {
         request("a", 1);
         request("b", 2);
         withdraw("c");
-        assertThat(runLoop()).containsExactly("+a", "+b", "-c");
+        assertThat(runLoop()).containsExactly("-c", "+a", "+b");
 
         request("d", 3);
         batches.ended(1);
@@ -75,6 +75,19 @@ class InterestBatchesTest {
         request("b", 2);
 
         assertThat(runLoop()).containsExactly("-a", "+b");
+    }
+
+    @Test
+    void shouldNotMakeARequestWaitBehindTheWithdrawalsOfAFleet() {
+        for (int i = 0; i <= InterestBatches.MAX_WITHDRAWALS; i++) {
+            withdraw("cmd/" + i);
+        }
+        request("new", 1);
+        assertThat(runLoop()).hasSize(InterestBatches.MAX_WITHDRAWALS + 1).contains("+new");
+        assertThat(batches.isEmpty()).isFalse();
+
+        batches.tick();
+        assertThat(runLoop()).containsExactly("-cmd/" + InterestBatches.MAX_WITHDRAWALS);
     }
 
     private void request(String filter, long requestId) {

@@ -19,10 +19,13 @@ import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -490,5 +493,46 @@ class SubscriptionsTest {
         interests.appliedMoved();
 
         assertThat(log).endsWith("ready c");
+    }
+
+    private void inherit(String... filters) {
+        interests.inherit(Stream.of(filters)
+                .map(filter -> plain("c", filter).interest(interests.edge()))
+                .collect(Collectors.toCollection(HashSet::new)));
+    }
+
+    @Test
+    void shouldConfirmAllStoredPlainInterestsWithOneRequestAfterARestart() {
+        inherit("a", "b", "stale");
+        List.of("a", "b", "lost").forEach(name -> subscriptions.restore(plain(name, name), 0));
+        interests.withdrawStale();
+        assertThat(log).containsExactly("request 1 * $hereabouts/access/0", "request 2 * lost", "withdraw * stale");
+
+        log.clear();
+        endSession("a");
+        begin(plain("new", "b"), 0);
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
+        assertThat(subscriptions.areSettledOrWatch("b", log::add)).isFalse();
+        routers.applied(1, 0, 1, 10);
+        interests.appliedMoved();
+
+        assertThat(log).containsExactly("withdraw * a", "withdraw * $hereabouts/access/0", "b", "ready new");
+        assertThat(subscriptions.areSettled("b", "b")).isTrue();
+        assertThat(subscriptions.areSettled("lost", "lost")).isFalse();
+    }
+
+    @Test
+    void shouldWriteAStoredInterestAgainAfterItWasWithdrawn() {
+        inherit("a", "b");
+        List.of("a", "b").forEach(name -> subscriptions.restore(plain(name, name), 0));
+
+        endSession("a");
+        subscriptions.restore(plain("a", "a"), 0);
+        interests.renew(plain("b", "b").interest(interests.edge()), 0);
+
+        assertThat(log).endsWith("withdraw * a", "request 2 * a", "request 3 * b");
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(subscriptions.areSettled("a", "a")).isFalse();
+        assertThat(subscriptions.areSettled("b", "b")).isFalse();
     }
 }
