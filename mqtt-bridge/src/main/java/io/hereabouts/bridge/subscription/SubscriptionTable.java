@@ -39,11 +39,10 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionTable {
 
     /**
-     * The estimated memory of a subscription in addition to {@link Subscription#bytes}: its entries in this table, its
-     * stored record and its interest. It includes the router's copy of the interest, which in {@code up} has the same
-     * heap.
+     * The estimated memory of a subscription in addition to {@link Subscription#bytes}. For a topic filter such as
+     * {@code cmd/123456}, their sum covers the entries in this table and the interest, but not the stored record.
      */
-    public static final int ENTRY_BYTES = 400;
+    public static final int ENTRY_BYTES = 110;
 
     /**
      * A listener for the subscriptions to events. {@link #forEachCandidate} does not return such subscriptions, so the

@@ -186,7 +186,10 @@ class SubscriptionsTest {
 
         interests.generations(List.of(1, 2), 0);
         int ofPlain = log.contains("request 3 a a") ? 4 : 3;
-        assertThat(log).containsExactlyInAnyOrder("request " + (7 - ofPlain) + " a a", "request " + ofPlain + " * q");
+        assertThat(log)
+                .containsExactlyInAnyOrder(
+                        "request " + (7 - ofPlain) + " a a",
+                        "request " + ofPlain + " * $hereabouts/access/" + (ofPlain - 1));
         assertThat(interests.areActiveIn(2)).isFalse();
         interests.resolved(7 - ofPlain, 2, ReasonCode.SUCCESS, "", Map.of());
         begin(wanted("late", "a", "id", "b"), 0);

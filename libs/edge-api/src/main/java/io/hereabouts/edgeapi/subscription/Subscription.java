@@ -256,7 +256,8 @@ public record Subscription(
     }
 
     private static long filterBytes(long levels, long characters) {
-        return LEVEL_BYTES * levels
+        // The first two levels also pay for the objects that every subscription has.
+        return LEVEL_BYTES * Math.max(2, levels)
                 + TEXT_WEIGHT * characters
                 + LONG_FILTER_WEIGHT * Math.max(0, characters - LONG_FILTER);
     }
