@@ -37,7 +37,8 @@ public interface DeliveryLog {
     CompletableFuture<Batch> read(TopicPartition log, long offset);
 
     /**
-     * Reads like {@link #read} for a caller that needs only this record. The batch is short, and thousands of lookups may be under way at once.
+     * Reads like {@link #read} for a caller that needs only this record. The batch is short, and thousands of lookups
+     * may be under way at once.
      */
     default CompletableFuture<Batch> lookUp(RecordRef ref) {
         return read(ref.log(), ref.offset());

@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link DeliveryLog} of an ordinary edge, which reads from Kafka. Reads and lookups have separate consumers, so that a client with a long backlog and a crowd of waking devices do not wait for each other. Thread-safe.
+ * The {@link DeliveryLog} of an ordinary edge, which reads from Kafka. Reads and lookups have separate consumers, so
+ * that a client with a long backlog and a crowd of waking devices do not wait for each other. Thread-safe.
  */
 public final class KafkaDeliveryLog implements DeliveryLog {
 

@@ -24,9 +24,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the messages of queued copies from Kafka, given their {@link RecordRef}s. One read serves all requests for the records that it returns.
+ * Loads the messages of queued copies from Kafka, given their {@link RecordRef}s. One read serves all requests for the
+ * records that it returns.
  *
- * <p>Long backlogs share one sweep over each log, in the order of its offsets. The few messages of a waking device are scattered, so they are {@linkplain DeliveryLog#lookUp looked up} in parallel. Owned by the edge loop.
+ * <p>Long backlogs share one sweep over each log, in the order of its offsets. The few messages of a waking device are
+ * scattered, so they are {@linkplain DeliveryLog#lookUp looked up} in parallel. Owned by the edge loop.
  */
 final class MessageLoader {
 
