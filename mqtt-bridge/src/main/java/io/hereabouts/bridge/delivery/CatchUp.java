@@ -306,7 +306,9 @@ final class CatchUp {
         for (Outbox outbox : List.copyOf(cohort.members)) {
             remove(outbox);
             outbox.progress.catchingUp = false;
-            outbox.markChanged();
+            if (outbox.storedWhileCatchingUp) {
+                outbox.markChanged();
+            }
             activations.caughtUp(outbox.client);
             // A placeholder of retained messages may have waited for the end of the catch-up.
             outbox.resume();

@@ -66,6 +66,9 @@ public final class Outbox {
     /** See {@link #hasUnlistedChanges}. */
     boolean unlisted;
 
+    /** True if the last cursor was written during a catch-up, and so has to be replaced when the catch-up ends. */
+    boolean storedWhileCatchingUp;
+
     /** True if the next call of {@link Outboxes#takeActiveClients} will return this client. */
     boolean watched;
 

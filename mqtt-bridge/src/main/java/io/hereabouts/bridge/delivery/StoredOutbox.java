@@ -63,6 +63,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
         }
         outbox.changed = false;
         outbox.unlisted = false;
+        outbox.storedWhileCatchingUp = outbox.isCatchingUp();
         return new StoredOutbox(
                 new StoredQueue(
                         position.edge().value(),

@@ -18,6 +18,9 @@ final class CursorSweep {
     private static final long BYTES_PER_COMMIT = 128 << 10;
     private static final long BYTES_PER_ROUND = 4 << 20;
 
+    /** The cost of a cursor that needs no write, which limits how many of them one commit examines. */
+    private static final long SKIPPED_BYTES = 4;
+
     /** The average that one session may write in a round. Sweeps of large cursors are therefore further apart. */
     private static final long SESSION_BYTES_PER_ROUND = 20;
 
@@ -57,6 +60,15 @@ final class CursorSweep {
             own.written.awaitsSweep = true;
             waiting.add(own);
         }
+    }
+
+    /**
+     * Holds {@link #listed} back for a session that catches up from there after a restart. The next sweep waits for a
+     * whole pause, because most sessions have caught up by then, and need no new cursor.
+     */
+    void addRecovered(OwnClaim own) {
+        add(own);
+        pausedRounds = 0;
     }
 
     /**
@@ -112,7 +124,8 @@ final class CursorSweep {
         while (hasDueCursors() && bytesInRound < limit) {
             OwnClaim own = waiting.remove();
             remaining--;
-            long bytes = own.written.awaitsSweep ? write.applyAsLong(own) : 0;
+            long bytes = own.needsSweep() ? write.applyAsLong(own) : SKIPPED_BYTES;
+            own.written.awaitsSweep = false;
             bytesInRound += bytes;
             bytesInSweep += bytes;
         }

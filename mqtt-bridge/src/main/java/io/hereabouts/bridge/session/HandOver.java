@@ -114,27 +114,44 @@ final class HandOver {
                 stored = each;
             }
         }
-        held.restore(client);
         if (stored == null
                 || !(isOwner(stored) || peers.registry().session(client, "").equals(Optional.of(stored)))) {
+            held.restore(client);
             return;
         }
         OwnClaim own = new OwnClaim(client, stored.id(), stored.claim(), driver);
         claims.add(own);
-        SessionEncoder.loadWritten(own, stored);
-        if (stored.hasCursor()) {
-            own.apply(Transition.RECOVER);
+        SessionCursor cursor = stored.hasCursor() ? stored.cursor() : null;
+        SessionEncoder.loadWritten(own, stored, cursor);
+        if (cursor == null) {
+            held.restore(client);
+        } else if (!isOwner(stored) && cursor.getReleased()) {
             // A session that this edge had handed over before its restart is not restored, because the session and its
             // wills now belong to the edge with the later claim.
-            if (isOwner(stored) || !stored.cursor().getReleased()) {
-                lifecycle.restore(own, stored, stored.cursor(), true);
-                own.written.session = own.session;
-                held.release(client);
-                writer.changed(own);
+            claims.remove(client);
+            held.restore(client);
+        } else {
+            own.apply(Transition.RECOVER);
+            lifecycle.restore(own, stored, cursor, true);
+            own.written.session = own.session;
+            if (isStillValid(cursor, own)) {
+                writer.keep(own, cursor.getQueue().getOffset());
             } else {
-                claims.remove(client);
+                writer.changed(own);
             }
         }
+    }
+
+    /** Returns whether the cursor from which a session was recovered still describes it, and nothing is to be deleted. */
+    private boolean isStillValid(SessionCursor cursor, OwnClaim own) {
+        return own.session != null
+                && !own.session.outbox.hasChanged()
+                && cursor.getQueue().getFollowsCheckpoint()
+                && cursor.getDisconnectedAt() != null
+                && cursor.getExpiryInterval() == own.session.expirySeconds
+                && cursor.getEvents() == null
+                && peers.registry().records(own.client).size() == 1
+                && peers.checkpoint(peers.self().value()).isPresent();
     }
 
     private boolean isOwner(StoredClaim stored) {

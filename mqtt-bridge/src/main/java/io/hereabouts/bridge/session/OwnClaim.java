@@ -54,6 +54,15 @@ final class OwnClaim {
         state = transition.target;
     }
 
+    /** Returns whether the {@link CursorSweep} has to write the cursor before the checkpoint may move on. */
+    boolean needsSweep() {
+        return written.awaitsSweep
+                && (session == null
+                        || written.cursor != WrittenSession.Cursor.LISTED_QUEUE
+                        || session.outbox.hasUnlistedChanges()
+                        || session.outbox.needsOwnOffset());
+    }
+
     void advance() {
         driver.advance(client);
     }

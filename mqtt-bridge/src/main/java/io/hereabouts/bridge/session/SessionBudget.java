@@ -63,13 +63,6 @@ final class SessionBudget implements StoredSessions.Observer {
         memory.add(user, -session.chargedBytes);
     }
 
-    /** Charges the sessions that other edges had stored when this edge started. */
-    void load(StoredSessions registry) {
-        for (String client : registry.clients()) {
-            registry.records(client).forEach(claim -> count(claim, SessionKey.CLAIM, 1));
-        }
-    }
-
     @Override
     public void count(StoredClaim claim, String part, int sign) {
         if (claim.isOrphan() || claim.edge().equals(edge)) {

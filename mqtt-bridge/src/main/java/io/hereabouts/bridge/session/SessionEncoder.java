@@ -68,11 +68,11 @@ final class SessionEncoder {
     }
 
     /** Initializes the {@link WrittenSession} of a claim from the records that the edge wrote before its restart. */
-    static void loadWritten(OwnClaim own, StoredClaim stored) {
+    static void loadWritten(OwnClaim own, StoredClaim stored, @Nullable SessionCursor cursor) {
         WrittenSession written = own.written;
         written.claim = stored.claim();
-        if (stored.hasCursor()) {
-            written.cursor = stored.cursor().getQueue() == null ? Cursor.WILLS_ONLY : Cursor.EMPTY_QUEUE;
+        if (cursor != null) {
+            written.cursor = cursor.getQueue() == null ? Cursor.WILLS_ONLY : Cursor.EMPTY_QUEUE;
         }
         Map<String, Object> parts = new HashMap<>();
         for (SessionKey key : stored.keys()) {

@@ -186,6 +186,10 @@ final class SessionLifecycle {
             expiries.add(own);
             own.apply(Transition.RESTORE);
             restoreSubscriptions(stored, monotonic.millis());
+            if (stored.id().equals(own.id)) {
+                // The subscriptions are already stored under this claim.
+                subscriptions.takeChanged(own.client);
+            }
             Optional.ofNullable(cursor.getEvents()).ifPresent(state -> restoreEvents(stored, state));
             deliveries.resume(outbox);
             listeners.forEach(listener -> listener.restored(own.client));

@@ -4,13 +4,19 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the records of the Kafka topic {@code sessions}. A checkpoint of this edge completes a commit, and a record
  * about a client may allow the next step for that client. Performs no I/O. Confined to the edge loop.
  */
 final class SessionReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionReader.class);
+    private static final int CLIENTS_PER_TASK = 50_000;
 
     private final Peers peers;
     private final OwnClaims claims;
@@ -43,11 +49,27 @@ final class SessionReader {
     /**
      * Restores the sessions that this edge had before its restart. Must be called before any client connects and before
      * {@link #read}, and after the {@link SessionStore} has been read to its end.
+     *
+     * @param loop runs the batches of sessions in order, so that a large edge does not appear to be stuck
      */
-    void recover() {
-        budget.load(peers.registry());
-        List.copyOf(peers.registry().clients()).forEach(coordinator::recover);
+    void recover(Executor loop) {
+        List<String> clients = List.copyOf(peers.registry().clients());
+        for (int from = 0; from < clients.size(); from += CLIENTS_PER_TASK) {
+            int to = Math.min(clients.size(), from + CLIENTS_PER_TASK);
+            List<String> batch = clients.subList(from, to);
+            loop.execute(() -> {
+                batch.forEach(this::recover);
+                if (clients.size() > CLIENTS_PER_TASK) {
+                    LOG.info("Loaded {} of {} stored sessions", to, clients.size());
+                }
+            });
+        }
         writer.schedule();
+    }
+
+    private void recover(String client) {
+        peers.registry().records(client).forEach(claim -> budget.count(claim, SessionKey.CLAIM, 1));
+        coordinator.recover(client);
     }
 
     void read(ConsumerRecord<byte[], byte[]> record) {

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,12 @@ public final class SessionService {
         this.sessions = sessions;
 
         fencing.onFenced(loop, sessions.writer::abandon);
-        CompletableFuture.runAsync(sessions.reader::recover, loop).join();
+        List<CompletableFuture<Void>> batches = new ArrayList<>();
+        CompletableFuture.runAsync(
+                        () -> sessions.reader.recover(batch -> batches.add(CompletableFuture.runAsync(batch, loop))),
+                        loop)
+                .join();
+        batches.forEach(CompletableFuture::join);
         store.follow(sessions.reader::read);
         lifecycle.own(this::stop);
         loop.every(EdgeLoop.TICK, sessions::tick);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class SessionTopic implements SessionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionTopic.class);
+    private static final int RECORDS_PER_REPORT = 500_000;
 
     private final EdgeLifecycle lifecycle;
     private final Fencing fencing;
@@ -63,7 +65,13 @@ public final class SessionTopic implements SessionStore {
                 .own(TopicReader.open(TopicReader.longPolling(config.kafka().consumer(config.clientId("sessions")))))
                 .assign(config.topics().sessions());
         this.peers = new Peers(config.edge(), registry);
-        reader.readToEnd(registry::apply);
+        var read = new AtomicLong();
+        reader.readToEnd(record -> {
+            registry.apply(record);
+            if (read.incrementAndGet() % RECORDS_PER_REPORT == 0) {
+                LOG.info("Reading Kafka topic {}: {} records so far", record.topic(), read);
+            }
+        });
     }
 
     @Override

@@ -128,6 +128,14 @@ final class SessionWriter {
         return stored;
     }
 
+    /** Continues with the stored cursor of a session that was offline before this edge's restart, and is unchanged. */
+    void keep(OwnClaim own, long storedOffset) {
+        own.written.state = own.state();
+        own.written.cursor = Cursor.LISTED_QUEUE;
+        own.written.offset = storedOffset;
+        sweep.addRecovered(own);
+    }
+
     /** Runs the task when the next commit is complete. By then Kafka has stored all records added so far. */
     void afterCommit(Runnable task) {
         waiters.add(task);
@@ -304,7 +312,7 @@ final class SessionWriter {
             }
         }
         if (stopping != null) {
-            claims.all().stream().filter(own -> own.written.awaitsSweep).forEach(dirty::add);
+            claims.all().stream().filter(OwnClaim::needsSweep).forEach(dirty::add);
         }
     }
 

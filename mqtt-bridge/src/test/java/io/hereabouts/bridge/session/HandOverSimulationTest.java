@@ -315,6 +315,45 @@ class HandOverSimulationTest {
     }
 
     @Test
+    void shouldNotRewriteAnUntouchedOfflineSessionAtARestart() {
+        start(1);
+        clients.clear();
+        SimulatedClient offline = connectAndSubscribe(new SimulatedClient("offline", kafka, random), "topic");
+        queueWhileOffline(offline, 3);
+        long writes = cursorWrites(offline);
+
+        for (long millis : List.of(2_000L, 15_000L, 2_000L)) {
+            edges.get(0).drain();
+            runUntil(() -> edges.get(0).dead);
+            restart(0);
+            runFor(millis);
+        }
+
+        assertThat(cursorWrites(offline)).isEqualTo(writes);
+        settle();
+        assertThat(offline.received).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4_000, 15_000})
+    void shouldLoseNothingWhenAnEdgeCrashesAgainBeforeItsSessionsHaveCaughtUp(long millis) {
+        start(1);
+        clients.clear();
+        SimulatedClient offline = connectAndSubscribe(new SimulatedClient("offline", kafka, random), "topic");
+        queueWhileOffline(offline, 0);
+        stream("topic", 6);
+        edges.get(0).dead = true;
+        restart(0);
+
+        edges.get(0).readsStall = true;
+        runFor(millis);
+        edges.get(0).dead = true;
+
+        settle();
+        assertGotEverythingInOrder(offline);
+    }
+
+    @Test
     void shouldRarelyWriteAnOfflineSessionWithASteadyStreamAndLoseNothingInACrash() {
         start(1);
         clients.clear();

@@ -75,6 +75,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
     final List<ClientWill> dueWills = new ArrayList<>();
 
     boolean dead;
+    boolean readsStall;
     long pausedUntil;
 
     /** The time until which only the writes to {@code sessions} reach Kafka. */
@@ -147,7 +148,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 this::publish,
                 lookup,
                 List.of(activations));
-        sessions.reader.recover();
+        sessions.reader.recover(Runnable::run);
         follow(sessions.reader::read);
         kafka.interests.stream()
                 .filter(left -> left.edge().equals(id) && !requested.contains(left))
@@ -167,7 +168,9 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 }
             }
             case 2 -> {
-                runSome(reads);
+                if (!readsStall) {
+                    runSome(reads);
+                }
                 cuts.removeIf(BooleanSupplier::getAsBoolean);
             }
             case 3 -> {
