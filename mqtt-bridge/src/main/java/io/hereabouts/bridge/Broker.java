@@ -87,12 +87,12 @@ public final class Broker {
                 subscribers.table(),
                 subscribers.clients,
                 subscribers.outboxes()::sendUnstored);
-        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscribers.table());
+        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscribers.table(), subscribers.clients);
         this.unrecognized = new UnrecognizedMessages(
                 devices::current, loop.clock(), ThreadLocalRandom.current().nextLong());
         devices.onChange(unrecognized::rulesChanged);
-        var authorizer =
-                new SessionAuthorizer(config, loop, metrics, security, subscribers.clients, subscribers.table());
+        var authorizer = new SessionAuthorizer(
+                config, loop, metrics, security, subscribers.clients, subscribers.table(), named::check);
         var wills = new WillWriter(lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill);
         var sessionHandling = new Sessions(
                 config,
@@ -125,7 +125,7 @@ public final class Broker {
                 retained,
                 List.of(statuses, named, authorizer));
         named.follow(subscribing);
-        authorizer.follow(sessions);
+        authorizer.follow(sessions, subscribing);
         this.clients = new ClientReports(
                 loop,
                 sessions.directory(),

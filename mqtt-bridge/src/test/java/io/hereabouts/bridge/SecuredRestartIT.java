@@ -77,7 +77,7 @@ class SecuredRestartIT {
     }
 
     @Test
-    void shouldResumeOnlyForTheSameUserWithTheSameAcl() {
+    void shouldResumeOnlyForTheSameUser() {
         try (Edge first = secured.another("restarted")) {
             leaveSession(first, "same", "alice");
             leaveSession(first, "changed", "bob");
@@ -99,8 +99,11 @@ class SecuredRestartIT {
             publish(second, "traffic/x", "in the zone", "entity", "road/7");
             await().untilAsserted(() -> assertThat(near.payloads()).containsExactly("in the zone"));
 
-            assertNewSession(second, "changed", "bob", "1");
-            assertLogged("changed", "(at least )?1 queued message: the client's ACL has changed");
+            MqttTestClient changed = secured.client(second, "changed", "bob");
+            assertThat(changed.resumeSession(0))
+                    .as("with wider grants and a new password hash")
+                    .isTrue();
+            await().untilAsserted(() -> assertThat(changed.payloads()).containsExactly("waits"));
         }
 
         try (Edge third = secured.another("restarted");
@@ -137,14 +140,5 @@ class SecuredRestartIT {
             assertNewSession(secured.edge, "open", "alice", "1");
         }
         assertLogged("open", "(at least )?1 queued message: the session began without a security file");
-    }
-
-    @Test
-    void shouldLogTheEndOfAConnectedSessionWhoseAclHasChanged() {
-        secured.client("online", "alice", "secret").startSession(600);
-
-        secured.apply(withAnotherRoleFor("alice"));
-
-        assertLogged("online", "0 queued messages: the security file no longer gives the client the same grants");
     }
 }

@@ -509,10 +509,7 @@ class SecurityIT {
         try (MqttTestClient alice = secured.connected("f1", "alice");
                 MqttTestClient bob = secured.connected("f2", "bob");
                 MqttTestClient watcher = secured.connected("f3", "watcher")) {
-            MqttTestClient offline = secured.client("f4", "watcher", "secret");
-            offline.startSession(600);
-            assertThat(suback(offline, "chat/+")).isZero();
-            offline.disconnect();
+            assertThat(suback(watcher, "chat/+")).isZero();
 
             double refused = secured.reloads("refused");
             secured.replace(first.replace("roles: [all]}", "roles: [everything]}"));
@@ -528,9 +525,7 @@ class SecurityIT {
             assertThat(disconnect(watcher)).isIn(0x87, 0x98);
             assertThat(secured.client("f2", "bob", "secret").tryConnect()).isEqualTo(0x86);
             MqttTestClient again = secured.client("f4", "watcher", "secret");
-            assertThat(again.resumeSession(0))
-                    .as("what was granted by another ACL")
-                    .isFalse();
+            assertThat(suback(again.connect(), "chat/+")).isEqualTo(0x87);
             assertThat(suback(again, "chat/x")).isZero();
             again.close();
         } finally {

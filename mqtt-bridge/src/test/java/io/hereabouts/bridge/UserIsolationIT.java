@@ -177,7 +177,7 @@ class UserIsolationIT {
     }
 
     @Test
-    void shouldEndASessionWithAStageFilterWhenReadWorldIsRevoked() {
+    void shouldRemoveASubscriptionWithAStageFilterWhenReadWorldIsRevoked() {
         MqttTestClient filtering = withRoles("filtering", "reader", "surveyor").connect();
         MqttTestClient other = withRoles("not-filtering", "reader", "surveyor").connect();
         filtering.subscribe("t", QOS_1, "neighborhood", GOLD);
@@ -188,7 +188,8 @@ class UserIsolationIT {
 
         secured.apply(file.replace("[read-world]", "[write-world]"));
 
-        assertThat(withRoles("away", "reader", "surveyor").resumeSession(0)).isFalse();
+        assertThat(withRoles("away", "reader", "surveyor").resumeSession(0)).isTrue();
+        await().until(() -> secured.edge.subscriptions("away").isEmpty());
         assertThat(filtering.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
         assertThat(subscribe(other, "t", "neighborhood", GOLD).reason()).contains("filter needs read-world");
     }
@@ -259,13 +260,19 @@ class UserIsolationIT {
     void shouldPublishOnlyTheWillsThatAreStillGrantedAndEndRevokedOfflineSessions() {
         MqttTestClient reader = willReader();
         double revoked = revokedWills();
-        connectWithWill(client(secured.edge, "online", "alice"), message("chat/alice", QOS_1, "online"), 0);
+        MqttTestClient online =
+                connectWithWill(client(secured.edge, "online", "alice"), message("chat/alice", QOS_1, "online"), 0);
         loseConnection(connectWithWill(
                 client(secured.edge, "delayed", "alice"), message("chat/alice", QOS_1, "delayed"), 600));
         loseConnection(connectWithWill(client(secured.edge, "removed", "bob"), willAbout("bob"), 600));
         loseConnection(connectWithWill(client(secured.edge, "granted", "alice"), willAbout("alice"), 600));
 
         secured.apply(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
+
+        loseConnection(online);
+        // A Clean Start ends the session, and so makes its will due.
+        List.of("delayed", "granted")
+                .forEach(id -> client(secured.edge, id, "alice").connect());
 
         await().until(() -> revokedWills() == revoked + 3 && reader.payloads().contains("alice"));
         assertThat(reader.payloads()).containsExactly("alice");

@@ -25,8 +25,7 @@ import javax.naming.ldap.Rdn;
  * Authenticates clients against the security file. It also disconnects a client when its token expires, or when a
  * change of the file no longer admits it.
  *
- * <p>If the ACL of a connected client changes, its session ends, because the session's subscriptions were authorized by
- * the old ACL. Thread-safe.
+ * <p>Any other change replaces the ACL of the open connection. The session outlasts all these changes. Thread-safe.
  */
 final class Authenticator {
 
@@ -99,27 +98,29 @@ final class Authenticator {
     }
 
     private void reauthorize(Connection connection) {
-        Admitted before = connection.client().admitted().orElseThrow();
-        Admission admission = before.admission();
-        Optional<Acl> acl = access.reauthorize(admission);
-        if (acl.equals(Optional.of(before.acl()))) {
-            connection.updateRateLimit(quotas);
-            return;
+        Client client = connection.client();
+        // The lock keeps the result of an older security file from overtaking that of a newer one.
+        synchronized (connection) {
+            Acl acl = access.reauthorize(client.admission().orElseThrow()).orElse(null);
+            if (acl == null) {
+                refusals.countAndLog(client, "connection", "not_admitted", "the security file has changed");
+                connection.disconnect(ReasonCode.NOT_AUTHORIZED, "the client is no longer authorized to connect");
+            } else if (mustConnectAgain(client, acl)) {
+                refusals.countAndLog(client, "connection", "acl_changed", "the security file has changed");
+                connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "the client's ACL has changed, connect again");
+            } else {
+                client.currentAcl().set(acl);
+                connection.updateRateLimit(quotas);
+            }
         }
-        refusals.countAndLog(
-                connection.client(),
-                "connection",
-                acl.isEmpty() ? "not_admitted" : "acl_changed",
-                "the security file has changed");
-        if (acl.isPresent()) {
-            connection.endSession(ReasonCode.ADMINISTRATIVE_ACTION, "the client's ACL has changed, connect again");
-        } else if (access.hasSameAcl(admission, before.acl().digest(admission.user()))) {
-            // The session is kept if only a key or a password was replaced. Otherwise a rotation of keys would discard
-            // the queued messages of a whole fleet.
-            connection.disconnect(ReasonCode.NOT_AUTHORIZED, "the client is no longer authorized to connect");
-        } else {
-            connection.endSession(ReasonCode.NOT_AUTHORIZED, "the client is no longer authorized to connect");
-        }
+    }
+
+    /** Returns whether a new ACL would have refused the client's CONNECT, or pins the client to a new location. */
+    private static boolean mustConnectAgain(Client client, Acl acl) {
+        return !acl.hasGrants()
+                || (client.isFieldEdge() && !acl.relays())
+                || (acl.pinned().isPresent()
+                        && !acl.pinned().equals(client.acl().flatMap(Acl::pinned)));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.hereabouts.edgeapi.security.AuthenticationResult;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the MQTT client id
  * @param connection a number that identifies the connection within this edge process
  * @param user the authenticated user; before authentication and without a security file, the user name in the CONNECT
- * @param admitted the result of the authentication; empty before authentication, and without a security file
+ * @param admission the result of the authentication; empty before authentication, and without a security file
+ * @param currentAcl holds an ACL if there is an admission; the {@link Authenticator} replaces that ACL after a reload
  */
 record Client(
         String id,
@@ -26,11 +28,18 @@ record Client(
         MqttProtocol protocol,
         String address,
         String user,
-        Optional<AuthenticationResult.Admitted> admitted) {
+        Optional<Admission> admission,
+        AtomicReference<Acl> currentAcl) {
 
     Client authenticated(AuthenticationResult.Admitted result) {
         return new Client(
-                id, connection, protocol, address, result.admission().user().orElse(""), Optional.of(result));
+                id,
+                connection,
+                protocol,
+                address,
+                result.admission().user().orElse(""),
+                Optional.of(result.admission()),
+                new AtomicReference<>(result.acl()));
     }
 
     RefusalLog.Sender sender() {
@@ -38,16 +47,12 @@ record Client(
     }
 
     Optional<Acl> acl() {
-        return admitted.map(AuthenticationResult.Admitted::acl);
-    }
-
-    Optional<Admission> admission() {
-        return admitted.map(AuthenticationResult.Admitted::admission);
+        return Optional.ofNullable(currentAcl.get());
     }
 
     @Nullable
     StoredAdmission storedAdmission() {
-        return admitted.map(result -> result.admission().toRecord(result.acl())).orElse(null);
+        return admission.map(present -> present.toRecord(acl().orElseThrow())).orElse(null);
     }
 
     /**
@@ -56,7 +61,7 @@ record Client(
      */
     @Nullable
     String chargedUser() {
-        return admitted.isPresent() ? user : null;
+        return admission.isPresent() ? user : null;
     }
 
     boolean isFieldEdge() {

@@ -7,12 +7,10 @@ import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +41,6 @@ final class Connection implements ClientConnection, Transport.Listener {
 
     /** The tasks to run when the connection closes. Confined to the connection's event loop. */
     private final List<Runnable> onClose = new ArrayList<>(2);
-
-    private volatile boolean endsSession;
 
     Connection(
             Client client,
@@ -80,17 +76,11 @@ final class Connection implements ClientConnection, Transport.Listener {
         onClose.add(task);
     }
 
-    /** Applies the client's current rate limit. The lock keeps an older limit from overtaking a newer one. */
-    synchronized void updateRateLimit(RateQuotas quotas) {
+    /** Applies the client's current rate limit. */
+    void updateRateLimit(RateQuotas quotas) {
         transport.limitRate(quotas.of(
                 client.user(),
                 security.access().orElseThrow().rateLimit(client.admission().orElseThrow())));
-    }
-
-    /** Disconnects a client that has lost its grants, and ends its session whatever the Session Expiry Interval is. */
-    void endSession(ReasonCode code, String reason) {
-        endsSession = true;
-        transport.disconnect(code, reason);
     }
 
     @Override
@@ -106,7 +96,7 @@ final class Connection implements ClientConnection, Transport.Listener {
     @Override
     public void closed(boolean normal, long expirySeconds) {
         onClose.forEach(Runnable::run);
-        sessions.closed(this, normal, endsSession ? 0 : expirySeconds);
+        sessions.closed(this, normal, expirySeconds);
     }
 
     @Override
@@ -117,17 +107,6 @@ final class Connection implements ClientConnection, Transport.Listener {
     @Override
     public Remote remote() {
         return new Remote(client.user(), client.address(), client.protocol().version());
-    }
-
-    @Override
-    public Optional<String> missingPermission(Constraint constraint) {
-        return client.admission()
-                .flatMap(admission -> security.access().orElseThrow().missingPermission(admission, constraint));
-    }
-
-    @Override
-    public boolean isRevoked() {
-        return endsSession;
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ public final class Connections implements AutoCloseable {
     private final SessionService sessions;
     private final Publishing publishing;
     private final SubscriptionService subscriptions;
-    private final NamedSubscriptions named;
+
     private final StatusTopics statuses;
     private final Optional<FieldEdges> fieldEdges;
     private final Refusals refusals;
@@ -95,7 +96,7 @@ public final class Connections implements AutoCloseable {
         this.sessions = sessions;
         this.publishing = publishing;
         this.subscriptions = subscriptions;
-        this.named = named;
+
         this.statuses = statuses;
         this.fieldEdges = fieldEdges;
         this.refusals = new Refusals(metrics, security.refusals());
@@ -123,7 +124,8 @@ public final class Connections implements AutoCloseable {
                 packet.protocol(),
                 transport.address(),
                 packet.userName().orElse(""),
-                Optional.empty());
+                Optional.empty(),
+                new AtomicReference<>());
         var unused = authenticate(client, packet, transport)
                 .thenApplyAsync(authenticated -> check(authenticated, packet, transport), parsers)
                 .thenCompose(this::checkOwner)
@@ -294,7 +296,7 @@ public final class Connections implements AutoCloseable {
             @Nullable ClientWill will,
             boolean sessionPresent,
             ReceivedPublishes received) {
-        client.admitted().ifPresent(admitted -> named.admitted(client.id(), admitted.admission(), admitted.acl()));
+
         var location = new ConnectionLocation(
                 client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
         if (will != null) {

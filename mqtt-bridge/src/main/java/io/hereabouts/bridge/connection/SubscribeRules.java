@@ -7,12 +7,9 @@ import io.hereabouts.bridge.packet.SubscribePacket;
 import io.hereabouts.bridge.packet.UserProperties;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.edgeapi.security.AccessControl;
-import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
@@ -208,62 +205,15 @@ final class SubscribeRules {
                             + ": cannot be applied to the tracker's events; subscribe to the topics"
                             + " on which the vehicles publish");
         }
-        return authorize(
-                client,
-                new Subscription(client.id(), filter, subscribed.share(), valid.constraint(), options),
-                valid.descriptor());
-    }
-
-    private Decision authorize(Client client, Subscription wanted, Optional<NeighborhoodDescriptor> neighborhood) {
-        AccessControl access = security.access().orElse(null);
-        if (access == null) {
-            return new Serve(wanted);
-        }
-        if (!security.maySubscribe(client.acl(), wanted.topicFilter(), neighborhood, wanted.constraint())) {
-            if (client.acl()
-                    .filter(acl -> acl.hasSubscribeGrantOn(wanted.topicFilter(), /* geofence= */ false))
-                    .isPresent()) {
-                return notAuthorized(wanted, describe(wanted.constraint(), neighborhood.isPresent()));
-            }
-            String hint = TrackerTopics.mayMatchEvents(wanted.topicFilter().value())
-                    ? " (a grant of '#' does not include events)"
-                    : "";
-            return notAuthorized(wanted, ": no grant covers the whole topic filter" + hint);
-        }
-        Admission admission = client.admission().orElseThrow();
-        if (!access.mayJoinGroup(admission, wanted)) {
-            return notAuthorized(wanted, ": the share name is reserved");
-        }
-        Optional<String> missing = access.missingPermission(admission, wanted.constraint());
-        if (missing.isPresent()) {
-            return notAuthorized(wanted, ": " + missing.get());
-        }
-        if (client.isFieldEdge()
-                && wanted.neighborhood().hasMembers()
-                && !access.mayInspect(admission, wanted.neighborhood())) {
-            return notAuthorized(wanted, ": a field edge needs read-world, or a grant that names the neighborhood");
-        }
-        return new Serve(wanted);
-    }
-
-    private static String describe(Constraint constraint, boolean hasNeighborhood) {
-        return (hasNeighborhood ? " in this neighborhood" : "")
-                + (hasNeighborhood || constraint.geofence() != null ? "" : " without a neighborhood")
-                + (constraint.moving() == null ? "" : " with a moving stage")
-                + (constraint.geofence() == null ? "" : " with a geofence")
-                + (constraint.testsFixesOutside()
-                        ? " with events that have a content filter or a wide hysteresis"
-                        : "");
+        var wanted = new Subscription(client.id(), filter, subscribed.share(), valid.constraint(), options);
+        return client.admission()
+                .flatMap(admission ->
+                        security.whyForbidden(admission, client.acl().orElseThrow(), wanted))
+                .<Decision>map(text -> new Refuse("not_authorized", ReasonCode.NOT_AUTHORIZED, text))
+                .orElse(new Serve(wanted));
     }
 
     private static Refuse invalid(String tag, String text) {
         return new Refuse(tag, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, text);
-    }
-
-    private static Refuse notAuthorized(Subscription wanted, String details) {
-        return new Refuse(
-                "not_authorized",
-                ReasonCode.NOT_AUTHORIZED,
-                "not authorized to subscribe to " + wanted.filter().text() + details);
     }
 }

@@ -5,7 +5,6 @@ import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
@@ -114,7 +113,8 @@ public final class FanOut {
             forEachCandidate(handle, message, test);
             if (!members.isEmpty()) {
                 List<Subscription> chosen = ofChosenMember(members, message);
-                recipients.add(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)));
+                recipients.add(
+                        withCauses(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)), chosen));
                 members.clear();
             }
         }
@@ -125,24 +125,40 @@ public final class FanOut {
             if (ofClient != null) {
                 ofClient.matched(subscription);
             } else if ((unshared.size() == 1 && detected.isEmpty()) || table.countOf(subscription.client()) == 1) {
-                recipients.add(Recipients.of(subscription, qosFor(subscription.client(), message)));
+                recipients.add(withCauses(
+                        Recipients.of(subscription, qosFor(subscription.client(), message)), List.of(subscription)));
             } else {
                 overlapping
-                        .computeIfAbsent(subscription.client(), client -> new Recipients())
+                        .computeIfAbsent(subscription.client(), client -> new Recipients(hasUser(client)))
                         .matched(subscription);
             }
         }
         for (Detected event : detected) {
             Subscription subscription = event.subscription();
             if (!isLocal(subscription, publication) && tests.passesContentFilter(subscription, message)) {
-                Grants grants = sessions.of(subscription.client()).grants();
+
                 overlapping
-                        .computeIfAbsent(subscription.client(), client -> new Recipients())
-                        .detected(event, () -> grants.mayReadTopic(publication.getTopic()));
+                        .computeIfAbsent(subscription.client(), client -> new Recipients(hasUser(client)))
+                        .detected(event);
             }
         }
         overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
         return recipients;
+    }
+
+    private Recipient withCauses(Recipient recipient, List<Subscription> matched) {
+        return (matched.size() > 1 || matched.get(0).isConstrained()) && hasUser(recipient.client())
+                ? recipient.causedBy(matched.stream().map(Cause::of).toList())
+                : recipient;
+    }
+
+    /** Returns false for a session that began without a security file. Its copies are never authorized. */
+    private boolean hasUser(String client) {
+        return sessions.userOf(client) != null;
+    }
+
+    CopyAuthorizer newAuthorizer() {
+        return new CopyAuthorizer(sessions, table);
     }
 
     void setUpgradesQos(String client, boolean upgrades) {
@@ -248,7 +264,9 @@ public final class FanOut {
      */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
         return !subscription.constraint().isSuspended() && matches(subscription, message)
-                ? Optional.of(Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED))
+                ? Optional.of(withCauses(
+                        Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED),
+                        List.of(subscription)))
                 : Optional.empty();
     }
 

@@ -373,8 +373,10 @@ public final class Outboxes {
     }
 
     void dropped(Copy copy, DropReason reason) {
-        if (reason == DropReason.OUTSIDE_GEOFENCE && copy.recipient.group() != null) {
-            // The copy is passed on, because another member of the shared subscription may be inside the geofence.
+        // Another member of a shared subscription may be inside the geofence, or authorized. Only a copy of QoS 2 is
+        // still in the state SENT here, and must not go to a second member (MQTT 5.0 §4.8.2).
+        boolean suitsOthers = reason == DropReason.OUTSIDE_GEOFENCE || reason == DropReason.NOT_AUTHORIZED;
+        if (suitsOthers && copy.recipient.group() != null && copy.state != Copy.State.SENT) {
             orphans.add(copy);
         } else {
             dropped(copy.recipient.client(), copy.recipient.qos(), reason);

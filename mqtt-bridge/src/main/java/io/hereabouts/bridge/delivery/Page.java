@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
@@ -42,8 +43,11 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
 
     private record Kind(TopicPartition log, Recipient recipient) {}
 
+    private static final Map<Integer, Schema> SCHEMAS = SchemaIds.all();
+
     /** The page without copies. Both ends of most stored queues are empty. */
-    private static final Page EMPTY = new Page(Framing.encode(new QueuePage(List.of(), List.of())), 0, 0, 0, Map.of());
+    private static final Page EMPTY =
+            new Page(Framing.encode(new QueuePage(List.of(), List.of(), List.of())), 0, 0, 0, Map.of());
 
     static Page of(Collection<Copy> copies) {
         if (copies.isEmpty()) {
@@ -64,7 +68,11 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
             offset = ref.offset();
             appendedAt = ref.appendedAt();
         }
-        QueuePage page = new QueuePage(kinds.keySet().stream().map(Page::encode).toList(), encoded);
+        Map<Cause, Integer> causes = new LinkedHashMap<>();
+        List<CopyKind> encodedKinds =
+                kinds.keySet().stream().map(kind -> encode(kind, causes)).toList();
+        QueuePage page = new QueuePage(
+                encodedKinds, causes.keySet().stream().map(Cause::toRecord).toList(), encoded);
         return summarize(Framing.encode(page), copies);
     }
 
@@ -99,21 +107,27 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
         if (Arrays.equals(bytes, EMPTY.framed)) {
             return List.of();
         }
-        if (Framing.schemaId(bytes) != SchemaIds.QUEUE_PAGE) {
-            throw new UndecodableException("queue page: unexpected schema id " + Framing.schemaId(bytes));
+        int id = Framing.schemaId(bytes);
+        if (id != SchemaIds.QUEUE_PAGE && id != SchemaIds.QUEUE_PAGE_WITHOUT_CAUSES) {
+            throw new UndecodableException("queue page: unexpected schema id " + id);
         }
         try {
             BinaryDecoder in = DecoderFactory.get()
                     .binaryDecoder(bytes, Framing.HEADER_BYTES, bytes.length - Framing.HEADER_BYTES, null);
-            GenericDatumReader.skip(QueuePage.getClassSchema().getField("kinds").schema(), in);
-            // Avro's record reader is used only for the first field, "kinds". The bytes up to the end of that field,
+            List<Schema.Field> fields = Objects.requireNonNull(SCHEMAS.get(id)).getFields();
+            for (Schema.Field field : fields.subList(0, fields.size() - 1)) {
+                GenericDatumReader.skip(field.schema(), in);
+            }
+            // Avro's record reader is used only for the fields before "copies". The bytes up to that last field,
             // followed by a zero byte (an empty array), form a valid page without copies.
             byte[] head = Arrays.copyOf(bytes, bytes.length - in.inputStream().available() + 1);
             head[head.length - 1] = 0;
+            QueuePage page = Framing.decode(head, QueuePage.class);
+            List<Cause> causes = page.getCauses().stream().map(Cause::of).toList();
             return readCopies(
                     in,
-                    Framing.decode(head, QueuePage.class).getKinds().stream()
-                            .map(kind -> decode(client, kind))
+                    page.getKinds().stream()
+                            .map(kind -> decode(client, kind, causes))
                             .toList());
         } catch (IOException | RuntimeException e) {
             throw new UndecodableException("queue page: " + e);
@@ -151,7 +165,7 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
         return new Page(framed, copies.size(), unsharedByQos[1], unsharedByQos[2], Map.copyOf(needs));
     }
 
-    private static CopyKind encode(Kind kind) {
+    private static CopyKind encode(Kind kind, Map<Cause, Integer> causes) {
         Recipient recipient = kind.recipient();
         Group group = recipient.group();
         return new CopyKind(
@@ -169,10 +183,13 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
                 recipient.form().events().stream()
                         .map(CopyForm.NamedEvent::text)
                         .toList(),
-                recipient.form().redacted());
+                recipient.form().redacted(),
+                recipient.causes().stream()
+                        .map(cause -> causes.computeIfAbsent(cause, added -> causes.size()))
+                        .toList());
     }
 
-    private static Kind decode(String client, CopyKind kind) {
+    private static Kind decode(String client, CopyKind kind, List<Cause> causes) {
         List<String> group = kind.getGroup();
         return new Kind(
                 new TopicPartition(kind.getKafkaTopic(), kind.getPartition()),
@@ -196,6 +213,7 @@ record Page(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<Str
                                 kind.getEvents().stream()
                                         .map(CopyForm.NamedEvent::parse)
                                         .toList(),
-                                kind.getRedacted()));
+                                kind.getRedacted())
+                        .causedBy(kind.getCauses().stream().map(causes::get).toList()));
     }
 }

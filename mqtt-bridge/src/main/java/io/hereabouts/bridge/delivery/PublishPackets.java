@@ -10,16 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the copies of all clients into PUBLISH packets, and counts these packets. A copy may have waited for a long
- * time, so its expiry and its message's geofence are tested again. Owned by the edge loop.
+ * time, so its expiry, its message's geofence and its authorization are tested again. Owned by the edge loop.
  */
 final class PublishPackets {
 
     private final FanOut fanOut;
+    private final CopyAuthorizer authorizer;
     private final UserPropertyNames names;
     private final EdgeMetrics metrics;
 
     PublishPackets(FanOut fanOut, UserPropertyNames names, EdgeMetrics metrics) {
         this.fanOut = fanOut;
+        this.authorizer = fanOut.newAuthorizer();
         this.names = names;
         this.metrics = metrics;
     }
@@ -40,11 +42,17 @@ final class PublishPackets {
         return copy.recipient.form().fits(copy.message) ? null : DropReason.PACKET_TOO_LARGE;
     }
 
-    /** Returns the packet for a copy that {@link #whyUnsendable} has passed. */
-    Outbound.Publish of(Copy copy, Link.Options options) {
-        Message message = copy.recipient.form().apply(Objects.requireNonNull(copy.message), names);
+    /** Returns the packet for a copy that {@link #whyUnsendable} has passed; null if the client may not read it. */
+    Outbound.@Nullable Publish of(Copy copy, Link.Options options) {
+        Message whole = Objects.requireNonNull(copy.message);
+        Recipient recipient =
+                authorizer.authorize(copy.recipient, whole.publication().getTopic());
+        if (recipient == null) {
+            return null;
+        }
+        Message message = recipient.form().apply(whole, names);
         return new Outbound.Publish(
-                copy.recipient,
+                recipient,
                 options.wantsEventTimes() ? message.withEventTime(names) : message,
                 copy.packetId,
                 copy.state == Copy.State.SENT,

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param retain {@code RETAINED} if the publication is sent as a retained message (MQTT 5.0 §3.3.1.3)
  * @param group the shared subscription group through which the client gets the publication; null if it is not shared
  * @param form the changes that are made to the publication for this client
+ * @param causes may be empty if the session has no user, or if only plain subscriptions have matched
  */
 public record Recipient(
         String client,
@@ -23,7 +24,8 @@ public record Recipient(
         List<Integer> subscriptionIdentifiers,
         RetainFlag retain,
         @Nullable Group group,
-        CopyForm form) {
+        CopyForm form,
+        List<Cause> causes) {
 
     /** Creates a recipient that gets the publication unchanged. */
     public Recipient(
@@ -33,7 +35,7 @@ public record Recipient(
             List<Integer> subscriptionIdentifiers,
             RetainFlag retain,
             @Nullable Group group) {
-        this(client, qos, subscriptionIdentifiers, retain, group, new CopyForm("", names, List.of(), false));
+        this(client, qos, subscriptionIdentifiers, retain, group, new CopyForm("", names, List.of(), false), List.of());
     }
 
     /**
@@ -47,11 +49,16 @@ public record Recipient(
                 subscriptionIdentifiers,
                 retain,
                 group,
-                new CopyForm(topicPrefix, redacted ? List.of() : names(), events, redacted));
+                new CopyForm(topicPrefix, redacted ? List.of() : names(), events, redacted),
+                causes);
+    }
+
+    Recipient causedBy(List<Cause> all) {
+        return new Recipient(client, qos, subscriptionIdentifiers, retain, group, form, List.copyOf(all));
     }
 
     Recipient withClient(String other) {
-        return new Recipient(other, qos, subscriptionIdentifiers, retain, group, form);
+        return new Recipient(other, qos, subscriptionIdentifiers, retain, group, form, causes);
     }
 
     /** Returns the names that the client gave the matching subscriptions. */

@@ -14,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,51 +30,71 @@ final class Recipients {
     private static final Comparator<Subscription> BY_STRENGTH = Comparator.comparingInt(
             each -> 2 * each.options().qos() + (each.options().retainAsPublished() ? 1 : 0));
 
-    private record Causes(List<Subscription> subscriptions, Set<NamedEvent> events) {}
+    private record Matches(List<Subscription> subscriptions, Set<NamedEvent> events, List<Cause> causes) {}
 
-    private final Map<String, Causes> byPrefix = new LinkedHashMap<>(2);
-    private boolean redacted = true;
+    private final Map<String, Matches> byPrefix = new LinkedHashMap<>(2);
+    private final boolean recordsCauses;
 
-    void matched(Subscription subscription) {
-        add(prefix(subscription), subscription);
-        redacted = false;
+    /** @param recordsCauses whether the copies will have to be authorized */
+    Recipients(boolean recordsCauses) {
+        this.recordsCauses = recordsCauses;
     }
 
-    /**
-     * Adds an event. The client gets events in the order of these calls.
-     *
-     * @param mayReadTopic returns whether the client may see the publication even if that is outside the subscription's
-     *     area. If not, the copy of such a publication is redacted.
-     */
-    void detected(Detected detected, BooleanSupplier mayReadTopic) {
+    void matched(Subscription subscription) {
+        Matches matches = add(prefix(subscription), subscription);
+        if (recordsCauses) {
+            matches.causes.add(Cause.of(subscription));
+        }
+    }
+
+    /** Adds an event. The client gets events in the order of these calls. */
+    void detected(Detected detected) {
         Subscription subscription = detected.subscription();
-        String name = subscription.constraint().nameInEvents();
+        var event = new NamedEvent(detected.event(), nameInEvents(subscription));
         String prefix = "";
         if (subscription.constraint().isByTopic()) {
-            String[] levels = name.substring(TopicName.NAMED.length()).split("/", 2);
+            String[] levels = nameAndEvent(subscription);
             if (levels.length == 2
                     && !levels[1].equals("+")
                     && !levels[1].equals(detected.event().toString())) {
                 return;
             }
-            name = levels[0];
-            prefix = TopicName.NAMED + name + "/" + detected.event() + "/";
+            prefix = TopicName.NAMED + event.name() + "/" + detected.event() + "/";
         }
-        add(prefix, subscription).events.add(new NamedEvent(detected.event(), name));
-        redacted = redacted && !detected.covered() && !mayReadTopic.getAsBoolean();
+        Matches matches = add(prefix, subscription);
+        matches.events.add(event);
+        if (recordsCauses) {
+            matches.causes.add(Cause.of(subscription).withEvent(event, detected.covered()));
+        }
     }
 
-    private Causes add(String prefix, Subscription subscription) {
-        Causes causes =
-                byPrefix.computeIfAbsent(prefix, absent -> new Causes(new ArrayList<>(2), new LinkedHashSet<>()));
-        causes.subscriptions.add(subscription);
-        return causes;
+    static String nameInEvents(Subscription subscription) {
+        return subscription.constraint().isByTopic()
+                ? nameAndEvent(subscription)[0]
+                : subscription.constraint().nameInEvents();
+    }
+
+    private static String[] nameAndEvent(Subscription named) {
+        return named.constraint()
+                .nameInEvents()
+                .substring(TopicName.NAMED.length())
+                .split("/", 2);
+    }
+
+    private Matches add(String prefix, Subscription subscription) {
+        Matches matches = byPrefix.computeIfAbsent(
+                prefix, absent -> new Matches(new ArrayList<>(2), new LinkedHashSet<>(), new ArrayList<>()));
+        matches.subscriptions.add(subscription);
+        return matches;
     }
 
     void addTo(List<Recipient> out, int publishedQos) {
-        byPrefix.forEach((prefix, causes) -> {
-            Recipient recipient = of(causes.subscriptions, publishedQos);
-            out.add(causes.events.isEmpty() ? recipient : recipient.with(prefix, List.copyOf(causes.events), redacted));
+        byPrefix.forEach((prefix, matches) -> {
+            Recipient recipient = of(matches.subscriptions, publishedQos).causedBy(matches.causes);
+            out.add(
+                    matches.events.isEmpty()
+                            ? recipient
+                            : recipient.with(prefix, List.copyOf(matches.events), /* redacted= */ false));
         });
     }
 
@@ -95,7 +114,8 @@ final class Recipients {
                 identifier == null ? List.of() : List.of(identifier),
                 retain,
                 subscription.isShared() ? subscription.group() : null,
-                new CopyForm(prefix(subscription), name == null ? List.of() : List.of(name), List.of(), false));
+                new CopyForm(prefix(subscription), name == null ? List.of() : List.of(name), List.of(), false),
+                List.of());
     }
 
     /**
@@ -124,7 +144,8 @@ final class Recipients {
                 List.copyOf(identifiers),
                 one.retain(),
                 one.group(),
-                new CopyForm(one.form().topicPrefix(), List.copyOf(names), List.of(), false));
+                new CopyForm(one.form().topicPrefix(), List.copyOf(names), List.of(), false),
+                List.of());
     }
 
     private static Constraint.@Nullable Name name(Subscription subscription) {

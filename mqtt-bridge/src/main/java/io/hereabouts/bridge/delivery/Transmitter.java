@@ -194,6 +194,9 @@ final class Transmitter {
             return failure;
         }
         Outbound.Publish packet = packets.of(copy, link.options());
+        if (packet == null) {
+            return DropReason.NOT_AUTHORIZED;
+        }
         if (!writer.accepts(packet)) {
             return DropReason.PACKET_TOO_LARGE;
         }

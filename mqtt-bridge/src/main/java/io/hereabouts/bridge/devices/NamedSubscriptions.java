@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.devices;
 
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SessionListener;
@@ -7,17 +8,13 @@ import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.security.Acl;
-import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -36,19 +33,13 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
 
     private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
 
-    private record Admitted(Admission admission, Acl acl) {}
-
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Devices devices;
     private final Security security;
     private final SubscriptionTable table;
 
-    /**
-     * The ACL and admission of each session whose client has connected since the edge started, by client id. The ACL of
-     * a session never changes.
-     */
-    private final Map<String, Admitted> admitted = new HashMap<>();
+    private final ClientTable clients;
 
     /** The subscriptions to compare with the rules at the next tick. */
     private final Set<Subscription.Key> due = new HashSet<>();
@@ -57,20 +48,23 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
     private final Set<Subscription.Key> failed = new HashSet<>();
 
     public NamedSubscriptions(
-            EdgeLoop loop, EdgeMetrics metrics, Devices devices, Security security, SubscriptionTable table) {
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Devices devices,
+            Security security,
+            SubscriptionTable table,
+            ClientTable clients) {
         this.loop = loop;
         this.metrics = metrics;
         this.devices = devices;
         this.security = security;
         this.table = table;
+        this.clients = clients;
     }
 
-    /** Starts applying changes of the rules and the security file. Must be called before the edge starts. */
+    /** Starts applying changes of the rules. Must be called before the edge starts. */
     public void follow(SubscriptionService service) {
         devices.onChange(() -> loop.execute(() -> table.forEachConstrained(this::check)));
-        security.access()
-                .ifPresent(access ->
-                        access.onChange(() -> loop.execute(() -> table.forEachConstrained(this::checkIfSuspended))));
         loop.every(EdgeLoop.TICK, () -> {
             List<Subscription.Key> keys = List.copyOf(due);
             due.clear();
@@ -90,25 +84,9 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         return NamedFilter.parse(subscribed, devices.current());
     }
 
-    /**
-     * Records the ACL of a client that has connected. When a named subscription's definition changes, the new
-     * definition is authorized against this ACL.
-     */
-    public void admitted(String client, Admission admission, Acl acl) {
-        loop.assertInLoop();
-        if (admitted.put(client, new Admitted(admission, acl)) == null) {
-            table.ofClient(client).forEach(this::check);
-        }
-    }
-
     @Override
     public void restored(String client) {
         table.ofClient(client).forEach(this::check);
-    }
-
-    @Override
-    public void removed(String client) {
-        admitted.remove(client);
     }
 
     /**
@@ -120,19 +98,10 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         check(subscription);
     }
 
-    private void check(Subscription subscription) {
+    /** Schedules a comparison with the rules and the security file, if the subscription is a named one. */
+    public void check(Subscription subscription) {
         if (subscription.constraint().isByTopic()) {
             due.add(subscription.key());
-        }
-    }
-
-    /**
-     * Schedules a new check of a suspended subscription, after the security file has changed. For example, granting
-     * {@code read-world} ends no session, but may allow a subscription with a stage filter again.
-     */
-    private void checkIfSuspended(Subscription subscription) {
-        if (subscription.constraint().isSuspended()) {
-            check(subscription);
         }
     }
 
@@ -149,8 +118,8 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
             return;
         }
         Constraint wanted = filter.named().constraint();
-        Admitted client = admitted.get(key.client());
-        boolean awaitsAcl = client == null && security.access().isPresent();
+        StoredAdmission admission = clients.of(key.client()).admission();
+        boolean awaitsAcl = admission == null && security.access().isPresent();
         if (awaitsAcl || wanted.demandsSame(served.constraint())) {
             return;
         }
@@ -159,24 +128,11 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         } else if (served.isShared()
                 && (wanted.detection() != null || wanted.whyNotShareable().isPresent())) {
             suspend(served, wanted.whyNotShareable().orElse("detect cannot be shared"), service);
-        } else if (client != null && !isAuthorized(client, filter)) {
+        } else if (admission != null && !security.maySubscribe(admission, served.with(wanted))) {
             suspend(served, "not authorized", service);
         } else {
             replace(served, wanted, service);
         }
-    }
-
-    private boolean isAuthorized(Admitted client, NamedFilter filter) {
-        Constraint wanted = filter.named().constraint();
-        return security.maySubscribe(
-                        Optional.of(client.acl()),
-                        filter.topicFilter(),
-                        filter.named().descriptor(),
-                        wanted)
-                && security.access()
-                        .orElseThrow()
-                        .missingPermission(client.admission(), wanted)
-                        .isEmpty();
     }
 
     private void replace(Subscription served, Constraint wanted, SubscriptionService service) {

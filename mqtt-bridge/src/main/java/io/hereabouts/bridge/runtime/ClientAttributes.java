@@ -20,9 +20,8 @@ public final class ClientAttributes {
     long connection = OFFLINE;
     boolean isCatchingUp;
 
-    ClientAttributes(@Nullable String user, @Nullable StoredAdmission admission) {
+    ClientAttributes(@Nullable String user) {
         this.user = user;
-        this.admission = admission;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ public final class ClientTable {
                 new Abort("bug", ReasonCode.UNSPECIFIED_ERROR, "the session has ended because of an internal error");
     }
 
-    private static final ClientAttributes NO_SESSION = new ClientAttributes(null, null);
+    private static final ClientAttributes NO_SESSION = new ClientAttributes(null);
 
     private final Map<String, ClientAttributes> byClient = new HashMap<>();
     private final Map<String, Abort> aborted = new HashMap<>();
@@ -68,16 +69,10 @@ public final class ClientTable {
         return of(client).user();
     }
 
-    /** Returns a copy of the client ids whose sessions have an {@linkplain ClientAttributes#admission admission}. */
-    public List<String> admittedClients() {
-        return byClient.keySet().stream()
-                .filter(client -> of(client).admission != null)
-                .toList();
-    }
-
     /** Adds a new or restored session, offline and without grants. Must precede the session's first subscription. */
     public void add(String client, @Nullable String user, @Nullable StoredAdmission admission) {
-        byClient.put(client, new ClientAttributes(user, admission));
+        byClient.put(client, new ClientAttributes(user));
+        admit(client, admission);
     }
 
     /** Forgets the attributes of a session. Must be called after all listeners have removed the session. */
@@ -87,7 +82,12 @@ public final class ClientTable {
 
     /** Records how the client has been authenticated for its new connection. */
     public void admit(String client, @Nullable StoredAdmission admission) {
-        ofSession(client).admission = admission;
+        ClientAttributes attributes = ofSession(client);
+        attributes.admission = admission == null ? null : Admission.withoutHashes(admission);
+        if (attributes.admission != null && attributes.admission.getUser().equals(attributes.user())) {
+            // The session keeps only one instance of its user's name.
+            attributes.admission.put("user", attributes.user());
+        }
     }
 
     public void grant(String client, Grants grants) {

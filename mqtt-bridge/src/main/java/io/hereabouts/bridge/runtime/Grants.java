@@ -1,8 +1,9 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 
-/** What a session may learn besides its deliveries. Grants also apply while the client is offline. */
+/** What a session may learn under the current security file. Grants also apply while the client is offline. */
 public interface Grants {
 
     Grants NONE = always(false);
@@ -16,8 +17,8 @@ public interface Grants {
     /** Returns whether the client's subscriptions to a neighborhood may follow its moving references. */
     boolean mayFollowReferences(NeighborhoodId neighborhood);
 
-    /** Returns whether the client may receive every message with this topic name through a plain subscription. */
-    boolean mayReadTopic(String topic);
+    /** Returns whether the client may receive a message with this topic name through such a subscription. */
+    boolean mayRead(String topic, Selection selection);
 
     private static Grants always(boolean allowed) {
         return new Grants() {
@@ -32,7 +33,7 @@ public interface Grants {
             }
 
             @Override
-            public boolean mayReadTopic(String topic) {
+            public boolean mayRead(String topic, Selection selection) {
                 return allowed;
             }
         };

@@ -13,16 +13,20 @@ import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.mqtt.SystemTopics;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -198,20 +202,59 @@ public final class Security {
                 .isPresent();
     }
 
-    /**
-     * Returns whether a client may make a subscription.
-     *
-     * @param acl the client's ACL; empty if the client has not been authenticated
-     * @param neighborhood empty if the subscription has no neighborhood
-     */
-    public boolean maySubscribe(
-            Optional<Acl> acl,
-            TopicFilter filter,
-            Optional<NeighborhoodDescriptor> neighborhood,
-            Constraint constraint) {
+    /** Returns whether the current roles of a session's user allow a subscription. */
+    public boolean maySubscribe(StoredAdmission stored, Subscription wanted) {
+        Admission admission = Admission.of(wanted.client(), stored);
         return access.isEmpty()
-                || (acl.isPresent()
-                        && acl.get().maySubscribe(filter, neighborhood, constraint.revealsLocations())
-                        && (!constraint.testsFixesOutside() || acl.get().mayTestFixesOutside(filter, neighborhood)));
+                || access.get()
+                        .aclOfRoles(admission)
+                        .filter(acl -> whyForbidden(admission, acl, wanted).isEmpty())
+                        .isPresent();
+    }
+
+    /** Returns why a client may not make or keep a subscription; empty if it may. Needs a security file. */
+    public Optional<String> whyForbidden(Admission admission, Acl acl, Subscription wanted) {
+        boolean needsNoGrant = wanted.constraint().isSuspended()
+                || (!wanted.isConstrained()
+                        && !wanted.isShared()
+                        && SystemTopics.isStatus(wanted.topicFilter().value()));
+        return needsNoGrant
+                ? Optional.empty()
+                : missingGrant(admission, acl, wanted)
+                        .map(details -> "not authorized to subscribe to "
+                                + wanted.filter().text() + details);
+    }
+
+    private Optional<String> missingGrant(Admission admission, Acl acl, Subscription wanted) {
+        AccessControl file = access.orElseThrow();
+        Selection selection = Selection.of(wanted.constraint());
+        if (!acl.maySubscribe(wanted.topicFilter(), selection)) {
+            if (acl.hasSubscribeGrantOn(wanted.topicFilter(), /* geofence= */ false)) {
+                return Optional.of(describe(wanted.constraint(), selection.neighborhood() != null));
+            }
+            String hint = TrackerTopics.mayMatchEvents(wanted.topicFilter().value())
+                    ? " (a grant of '#' does not include events)"
+                    : "";
+            return Optional.of(": no grant covers the whole topic filter" + hint);
+        }
+        if (!file.mayJoinGroup(admission, wanted)) {
+            return Optional.of(": the share name is reserved");
+        }
+        if (UplinkProtocol.isFieldEdge(wanted.client())
+                && wanted.neighborhood().hasMembers()
+                && !file.mayInspect(admission, wanted.neighborhood())) {
+            return Optional.of(": a field edge needs read-world, or a grant that names the neighborhood");
+        }
+        return file.missingPermission(admission, selection).map(missing -> ": " + missing);
+    }
+
+    private static String describe(Constraint constraint, boolean hasNeighborhood) {
+        return (hasNeighborhood ? " in this neighborhood" : "")
+                + (hasNeighborhood || constraint.geofence() != null ? "" : " without a neighborhood")
+                + (constraint.moving() == null ? "" : " with a moving stage")
+                + (constraint.geofence() == null ? "" : " with a geofence")
+                + (constraint.testsFixesOutside()
+                        ? " with events that have a content filter or a wide hysteresis"
+                        : "");
     }
 }

@@ -3,10 +3,8 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The view that the session code has of an authenticated MQTT connection. All methods are called on the edge loop. */
@@ -28,14 +26,6 @@ public interface ClientConnection extends Link {
      */
     record Identity(@Nullable String user, @Nullable StoredAdmission admission) {
 
-        /**
-         * Returns the digest of the client's user and ACL; the empty string without a security file. A client can
-         * resume only a session that has the same digest.
-         */
-        String aclDigest() {
-            return admission == null ? "" : admission.getAclDigest();
-        }
-
         /** Returns the user whose share of memory the session takes; null without a security file. */
         @Nullable
         String chargedUser() {
@@ -54,12 +44,6 @@ public interface ClientConnection extends Link {
     Request request();
 
     Remote remote();
-
-    /** Returns the permission that the client lacks for a constraint under the current security file, in words. */
-    Optional<String> missingPermission(Constraint constraint);
-
-    /** Returns whether the edge has closed this connection to end its session, because the security file changed. */
-    boolean isRevoked();
 
     /** Returns a number that identifies this connection within the edge's process. */
     long number();

@@ -6,7 +6,6 @@ import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.runtime.session.StoredSessions;
-import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -244,27 +243,20 @@ final class Connects {
             lifecycle.end(own);
             return 0;
         }
-        StoredAdmission before = lifecycle.admissionOf(own);
-        StoredAdmission now = request.identity().admission();
-        boolean isSameUser = before != null && now != null && before.getUser().equals(now.getUser());
-        if (session.aclDigest.equals(request.identity().aclDigest())) {
-            Optional<String> lost = SessionAuthorizer.lostPermission(
-                    subscriptions.table().ofClient(own.client), connection::missingPermission);
-            if (lost.isEmpty()) {
-                return 0;
-            }
-            session.revocation = lost.get();
-        } else if (session.aclDigest.isEmpty()) {
+        String user = request.identity().chargedUser();
+        if (Objects.equals(session.user, user)) {
+            return 0;
+        }
+        if (session.user == null) {
             session.revocation = "the session began without a security file";
-        } else if (now == null) {
+        } else if (user == null) {
             session.revocation = "the session began with a security file, and this edge has none";
         } else {
-            session.revocation =
-                    before == null || isSameUser ? SessionAuthorizer.ACL_CHANGED : "another user has the client id now";
+            session.revocation = "another user has the client id now";
         }
         int discarded = lifecycle.end(own);
         // A session that began without a security file was open to every client, so its count discloses nothing.
-        return isSameUser || session.aclDigest.isEmpty() ? discarded : 0;
+        return session.user == null ? discarded : 0;
     }
 
     /**

@@ -9,7 +9,10 @@ final class Session {
 
     final Outbox outbox;
     final ReceivedPublishes received;
-    final String aclDigest;
+
+    /** The only user who may resume the session; null if the session began without a security file. */
+    final @Nullable String user;
+
     long expirySeconds;
 
     /** The memory that {@link SessionBudget} has charged for this session. */
@@ -32,10 +35,10 @@ final class Session {
     @Nullable
     String revocation;
 
-    Session(Outbox outbox, ReceivedPublishes received, String aclDigest) {
+    Session(Outbox outbox, ReceivedPublishes received, @Nullable String user) {
         this.outbox = outbox;
         this.received = received;
-        this.aclDigest = aclDigest;
+        this.user = user;
     }
 
     /** Returns whether the session outlives its connection. */

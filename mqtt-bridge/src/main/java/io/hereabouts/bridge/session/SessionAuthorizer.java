@@ -11,231 +11,244 @@ import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
+import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the sessions that the security file no longer allows:
+ * Removes the subscriptions that the security file no longer allows, and ends the sessions of users who have no grant
+ * left. Nothing else is changed or stored. This work can take minutes, because confidentiality does not depend on it:
+ * each message and each will is authorized when it is sent.
  *
- * <ul>
- *   <li>offline sessions whose user's ACL has changed;
- *   <li>sessions with a share name that is now reserved for other clients;
- *   <li>sessions with a stage filter or a moving entity that is no longer granted.
- * </ul>
- *
- * <p>Sessions are checked when the file changes and when they are restored. This class also sets the
- * {@link Grants} of each session, so it must precede the session listeners that use them. Confined to the edge loop.
+ * <p>A session is checked when the file changes, when the session is restored, and when its client connects. This class
+ * also sets the {@link Grants} of each session, so it must precede the session listeners that use them. Confined to the
+ * edge loop.
  */
 public final class SessionAuthorizer implements SessionListener, SubscriptionListener {
 
-    static final String ACL_CHANGED = "the client's ACL has changed";
-
-    /** The number of sessions checked in one tick. This takes 20 s for 100,000 sessions, and delays no deliveries. */
-    private static final int CHECKS_PER_TICK = 500;
+    /** The number of sessions and subscriptions that are checked in one tick. Deliveries wait during that time. */
+    private static final int CHECKS_PER_TICK = 1_000;
 
     /**
-     * The number of reload intervals for which an offline session is kept after it has lost its rights. An operator who
-     * corrects a mistake in the security file within this time loses no queued messages.
+     * The number of reload intervals for which an offline session keeps what is forbidden. An operator who corrects a
+     * mistake in the security file within this time loses no subscriptions and no messages.
      */
     private static final int GRACE_RELOADS = 60;
 
-    private final EdgeConfig config;
+    private final long graceMillis;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Security security;
     private final ClientTable table;
     private final SubscriptionTable subscriptions;
-    private final Set<String> unchecked = new LinkedHashSet<>();
+    private final Consumer<Subscription> updateIfNamed;
 
-    /**
-     * For each client id, the time at which its session was first found to have lost its rights, in milliseconds since
-     * 1970.
-     */
-    private final Map<String, Long> outdatedSince = new HashMap<>();
+    /** For each connected client, the {@linkplain AccessControl#version version} of the file at its CONNACK. */
+    private final Map<String, Long> connected = new HashMap<>();
 
+    /** The clients that are checked before all others, because they are connected. */
+    private final Set<String> urgent = new LinkedHashSet<>();
+
+    private final Deque<String> restored = new ArrayDeque<>();
+
+    /** The sessions that still have something forbidden, with the time at which it is removed. */
+    private final Deadlines<String> postponed = new Deadlines<>();
+
+    /** The rest of the current pass over all sessions. A further reload does not restart the pass, but adds one. */
+    private Iterator<ClientDirectory.Entry> pass = Collections.emptyIterator();
+
+    private boolean needsPass;
+
+    /** @param updateIfNamed receives each checked subscription, so that a suspended one can resume */
     public SessionAuthorizer(
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Security security,
             ClientTable table,
-            SubscriptionTable subscriptions) {
-        this.config = config;
+            SubscriptionTable subscriptions,
+            Consumer<Subscription> updateIfNamed) {
+        this.graceMillis = config.security()
+                .map(file -> GRACE_RELOADS * file.reload().toMillis())
+                .orElse(0L);
         this.loop = loop;
         this.metrics = metrics;
         this.security = security;
         this.table = table;
         this.subscriptions = subscriptions;
+        this.updateIfNamed = updateIfNamed;
     }
 
     /** Starts checking sessions after each change of the security file, if any. Call it before the edge starts. */
-    public void follow(SessionService sessions) {
+    public void follow(SessionService sessions, SubscriptionService subscribing) {
         security.access().ifPresent(access -> {
-            access.onChange(() -> loop.execute(() -> unchecked.addAll(table.admittedClients())));
-            loop.every(EdgeLoop.TICK, () -> {
-                for (String client : unchecked.stream().limit(CHECKS_PER_TICK).toList()) {
-                    unchecked.remove(client);
-                    check(client, access, sessions);
-                }
-            });
+            access.onChange(() -> loop.execute(() -> {
+                urgent.addAll(connected.keySet());
+                needsPass = true;
+            }));
+            loop.every(EdgeLoop.TICK, () -> tick(sessions, subscribing));
         });
     }
 
     @Override
     public void restored(String client) {
         setGrants(client);
-        checkLater(client);
-    }
-
-    /**
-     * Schedules a check of the session if the subscription is shared or needs a permission, because the security file
-     * may have changed while the SUBSCRIBE was pending.
-     */
-    @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        if (subscription.isShared()
-                || subscription.constraint().followsPosition()
-                || NeighborhoodDescriptor.hasFilter(subscription.constraint().descriptor())) {
-            checkLater(subscription.client());
+        if (security.access().isPresent()) {
+            restored.add(client);
         }
     }
 
-    /**
-     * Sets the session's grants again and schedules a check, because a session that was restored without an admission
-     * gets one when its client connects.
-     */
     @Override
     public void connected(String client) {
         setGrants(client);
-        checkLater(client);
+        security.access().ifPresent(access -> {
+            connected.put(client, access.version());
+            urgent.add(client);
+        });
+    }
+
+    /** Checks a new subscription, because the security file may have changed while the SUBSCRIBE was pending. */
+    @Override
+    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
+        String client = subscription.client();
+        StoredAdmission stored = table.of(client).admission();
+        if (stored != null && !security.maySubscribe(stored, subscription)) {
+            urgent.add(client);
+        }
+    }
+
+    @Override
+    public void offline(String client) {
+        setGrants(client);
+        connected.remove(client);
     }
 
     @Override
     public void removed(String client) {
-        outdatedSince.remove(client);
+        urgent.remove(client);
+        postponed.remove(client);
     }
 
     private void setGrants(String client) {
         ClientAttributes attributes = table.of(client);
         Optional<AccessControl> access = security.access();
         if (access.isPresent()) {
-            table.grant(client, new SessionGrants(access.get(), client, attributes.admission()));
+            table.grant(client, new SessionGrants(access.get(), client, attributes));
         } else if (attributes.user() == null) {
             // A session that has a user began at an edge with a security file, and gains no rights by moving here.
             table.grant(client, Grants.ALL);
         }
     }
 
-    private static final class SessionGrants implements Grants {
-        private final AccessControl access;
-        private final String client;
-        private final @Nullable StoredAdmission stored;
+    private boolean hasFileChangedSinceConnect(String client) {
+        Long version = connected.get(client);
+        return version != null && version != security.access().orElseThrow().version();
+    }
 
-        /** The user's current ACL, cached because every exit and cross event needs it. Null for a removed user. */
-        private @Nullable Acl acl;
-
-        /** The {@linkplain AccessControl#version version} that the ACL was derived from; -1 before the first use. */
-        private long aclVersion = -1;
-
-        /**
-         * @param stored how the client was authenticated; null for a session that was restored without this
-         *     information. Such a session has no grants until its client connects again.
-         */
-        SessionGrants(AccessControl access, String client, @Nullable StoredAdmission stored) {
-            this.access = access;
-            this.client = client;
-            this.stored = stored;
+    private void tick(SessionService sessions, SubscriptionService subscribing) {
+        postponed.takeDue(MONOTONIC.millis(), client -> check(client, /* isDue= */ true, sessions, subscribing));
+        if (needsPass && !pass.hasNext()) {
+            needsPass = false;
+            pass = sessions.directory().all().iterator();
         }
-
-        @Override
-        public boolean mayInspect(NeighborhoodId neighborhood) {
-            return stored != null && access.mayInspect(Admission.of(client, stored), neighborhood);
-        }
-
-        @Override
-        public boolean mayFollowReferences(NeighborhoodId neighborhood) {
-            return stored != null && access.mayFollowReferences(Admission.of(client, stored), neighborhood);
-        }
-
-        @Override
-        public boolean mayReadTopic(String topic) {
-            long version = access.version();
-            if (stored != null && version != aclVersion) {
-                acl = access.aclOfRoles(Admission.of(client, stored)).orElse(null);
-                aclVersion = version;
-            }
-            return acl != null && acl.mayReadTopic(topic);
+        int checks = 0;
+        while (checks < CHECKS_PER_TICK && (!urgent.isEmpty() || !restored.isEmpty() || pass.hasNext())) {
+            String client = takeNext();
+            checks += 1 + subscriptions.countOf(client);
+            check(client, table.of(client).isConnected(), sessions, subscribing);
         }
     }
 
-    private void checkLater(String client) {
-        if (security.access().isPresent()) {
-            unchecked.add(client);
+    private String takeNext() {
+        if (urgent.isEmpty()) {
+            return restored.isEmpty() ? pass.next().client() : restored.remove();
         }
+        String client = urgent.iterator().next();
+        urgent.remove(client);
+        return client;
     }
 
-    private void check(String client, AccessControl access, SessionService sessions) {
+    /** @param isDue false to begin the grace period instead of removing anything */
+    private void check(String client, boolean isDue, SessionService sessions, SubscriptionService subscribing) {
         StoredAdmission stored = table.of(client).admission();
         if (stored == null) {
             return;
         }
+        AccessControl access = security.access().orElseThrow();
         Admission admission = Admission.of(client, stored);
-        Optional<String> lost =
-                lostPermission(subscriptions.ofClient(client), each -> access.missingPermission(admission, each));
-        String reason;
-        if (!access.hasSameAcl(admission, stored.getAclDigest())) {
-            // A connected client is left to the authenticator, which disconnects it at once with a more specific reason
-            // code.
-            if (table.of(client).isConnected() || isInGracePeriod(client)) {
-                checkLater(client);
-                return;
+        Acl acl = access.aclOfRoles(admission).filter(Acl::hasGrants).orElse(null);
+        if (acl == null) {
+            // A connected client is left to the authenticator, which disconnects it with a more specific reason code.
+            if (!isDue || table.of(client).isConnected()) {
+                beginGracePeriod(client);
+            } else if (sessions.revoke(client, "its user has been removed, or has no grants")) {
+                metrics.session("revoked");
             }
-            reason = ACL_CHANGED;
-        } else if (!subscriptions.ofClient(client).stream().allMatch(each -> access.mayJoinGroup(admission, each))) {
-            reason = "a share name of the client's subscriptions is now reserved for others";
-        } else if (lost.isPresent()) {
-            if (!table.of(client).isConnected() && isInGracePeriod(client)) {
-                checkLater(client);
-                return;
-            }
-            reason = lost.get();
-        } else {
-            outdatedSince.remove(client);
             return;
         }
-        if (sessions.revoke(client, reason)) {
-            metrics.session("revoked");
+        boolean isFinished = true;
+        for (Subscription each : subscriptions.ofClient(client)) {
+            updateIfNamed.accept(each);
+            Optional<String> reason = security.whyForbidden(admission, acl, each);
+            if (reason.isEmpty()) {
+                continue;
+            }
+            // A session that catches up needs the subscription to find its queued messages, some of which may still be
+            // allowed. A shared subscription would take messages away from the other members in the meantime.
+            boolean isNeeded = table.of(client).isCatchingUp() && !each.isShared();
+            if ((isDue && !isNeeded) || !access.mayJoinGroup(admission, each)) {
+                revoke(each, reason.get(), sessions, subscribing);
+            } else {
+                isFinished = false;
+            }
+        }
+        if (isFinished) {
+            postponed.remove(client);
+        } else if (isDue) {
+            postponed.put(client, MONOTONIC.millis() + EdgeLoop.SWEEP.toMillis());
+        } else {
+            beginGracePeriod(client);
         }
     }
 
-    /** Returns the reason for ending a session if one of its subscriptions needs a permission that is missing. */
-    static Optional<String> lostPermission(
-            List<Subscription> ofSession, Function<Constraint, Optional<String>> missing) {
-        return ofSession.stream()
-                .flatMap(each -> missing.apply(each.constraint()).stream())
-                .findFirst()
-                .map(needed -> needed + ", which the client no longer has");
+    private void beginGracePeriod(String client) {
+        if (!postponed.contains(client)) {
+            postponed.put(client, MONOTONIC.millis() + graceMillis);
+        }
     }
 
-    private boolean isInGracePeriod(String client) {
-        long reloadMillis = config.security().orElseThrow().reload().toMillis();
-        return MONOTONIC.millis() - outdatedSince.computeIfAbsent(client, first -> MONOTONIC.millis())
-                < GRACE_RELOADS * reloadMillis;
+    private void revoke(
+            Subscription forbidden, String reason, SessionService sessions, SubscriptionService subscribing) {
+        String client = forbidden.client();
+        security.audit().subscriptionRevoked(client, reason);
+        if (forbidden.constraint().isByTopic()) {
+            metrics.refused("subscribe", "suspended");
+            subscribing.suspend(forbidden);
+            return;
+        }
+        subscribing.remove(forbidden);
+        // A DISCONNECT is the only way in which MQTT can notify a client that a subscription has ended.
+        if (hasFileChangedSinceConnect(client)) {
+            connected.remove(client);
+            metrics.refused("connection", "acl_changed");
+            sessions.closeConnection(client, reason);
+        }
     }
 }

@@ -9,11 +9,13 @@ import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.Wills;
+import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * the edge loop.
  */
 final class SessionEncoder {
+
+    private static final String USER_PREFIX = "user:";
 
     private final ClientTable sessions;
     private final Subscriptions subscriptions;
@@ -127,11 +132,9 @@ final class SessionEncoder {
         boolean hasCursor = hasQueue || !parts.isEmpty();
         boolean hadCursor = written.cursor != Cursor.NONE;
         written.cursor = hasCursor ? Cursor.WILLS_ONLY : Cursor.NONE;
-        // The admission is stored even if the session has ended, because the edge that publishes a remaining will
-        // has to authorize it.
+
         List<SessionLog.Entry> tombstones = new ArrayList<>(0);
-        Optional.ofNullable(sessions.of(own.client).admission())
-                .or(() -> wills.of(own.client).stream().findFirst().map(ClientWill::admission))
+        admissionToStore(own.client)
                 .filter(admission -> hasCursor)
                 .ifPresentOrElse(
                         admission -> put(own, SessionKey.ADMISSION, Framing.encode(admission), out),
@@ -182,6 +185,32 @@ final class SessionEncoder {
                     own.key(SessionKey.CURSOR),
                     Framing.encode(cursor(session, /* released= */ true, queue, storedEvents, last))));
         }
+    }
+
+    /**
+     * Returns the admission to store. The edge that publishes a will has to authorize it, even if the session has
+     * ended, and only the will's own admission has the hashes for that.
+     */
+    private Optional<StoredAdmission> admissionToStore(String client) {
+        StoredAdmission ofSession = sessions.of(client).admission();
+        return wills.of(client).stream()
+                .flatMap(will -> Stream.ofNullable(will.admission()))
+                .filter(ofWill -> ofSession == null || ofSession.equals(Admission.withoutHashes(ofWill)))
+                .reduce((earlier, later) -> later)
+                .or(() -> Optional.ofNullable(ofSession));
+    }
+
+    /**
+     * Returns the user of a stored session that has no admission, such as a session from another field edge. Returns
+     * null if the session began without a security file.
+     */
+    static @Nullable String userOf(StoredClaim stored, SessionCursor cursor) {
+        String text = cursor.getAclDigest();
+        if (text.startsWith(USER_PREFIX)) {
+            return text.substring(USER_PREFIX.length());
+        }
+        // Version 3.0.0 stored a hash, which is the name of no user.
+        return text.isEmpty() ? null : Objects.requireNonNullElse(stored.claim().getUser(), text);
     }
 
     private void encodeSubscriptions(OwnClaim own, List<SessionLog.Entry> out, List<SessionLog.Entry> tombstones) {
@@ -244,7 +273,7 @@ final class SessionEncoder {
         return new SessionCursor(
                 session.expirySeconds,
                 disconnectedAt,
-                session.aclDigest,
+                session.user == null ? "" : USER_PREFIX + session.user,
                 released,
                 session.received.toList(),
                 location,

@@ -124,24 +124,16 @@ final class SessionLifecycle {
     }
 
     /** Records the admission and the user of a new or restored session. */
-    private void identify(OwnClaim own, @Nullable StoredAdmission admission) {
+    private void identify(OwnClaim own, @Nullable String user, @Nullable StoredAdmission admission) {
+        // An equal name is shared with the claim, to save memory.
         String owner = own.claim.getUser();
-        table.add(
-                own.client,
-                admission == null || admission.getUser().equals(owner) ? owner : admission.getUser(),
-                admission);
+        table.add(own.client, Objects.equals(user, owner) ? owner : user, admission);
     }
 
-    /** Returns how the client of the claim's session was authenticated; null if that was not recorded. */
-    @Nullable
-    StoredAdmission admissionOf(OwnClaim own) {
-        return table.of(own.client).admission();
-    }
-
-    private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received, String aclDigest) {
+    private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received) {
         String user = table.userOf(own.client);
         var publishes = new ReceivedPublishes(received, new PublishOwner(own, user));
-        Session session = new Session(outbox, publishes, aclDigest);
+        Session session = new Session(outbox, publishes, user);
         if (!received.isEmpty()) {
             outbox.onPossibleLoss(session.received::forgetRestored);
         }
@@ -179,8 +171,9 @@ final class SessionLifecycle {
                     now);
         }
         if (outbox != null && resumes) {
-            identify(own, stored.admission());
-            Session session = open(own, outbox, cursor.getReceived(), cursor.getAclDigest());
+            StoredAdmission admission = stored.admission();
+            identify(own, admission == null ? SessionEncoder.userOf(stored, cursor) : admission.getUser(), admission);
+            Session session = open(own, outbox, cursor.getReceived());
             session.expirySeconds = expirySeconds;
             session.disconnectedAt = disconnectedAt;
             expiries.add(own);
@@ -284,8 +277,8 @@ final class SessionLifecycle {
         Session session = own.session;
         own.apply(session == null ? Transition.BEGIN : Transition.RESUME);
         if (session == null) {
-            identify(own, identity.admission());
-            session = open(own, deliveries.open(own.client), List.of(), identity.aclDigest());
+            identify(own, identity.chargedUser(), identity.admission());
+            session = open(own, deliveries.open(own.client), List.of());
         }
         session.connection = connection;
         expiries.remove(own);
@@ -329,9 +322,7 @@ final class SessionLifecycle {
         // an existing session. Nor may it leave a new, empty session, for which the client's next CONNECT would get
         // Session Present 1.
         session.expirySeconds = own.state() == SessionState.ONLINE ? expirySeconds : session.expiryBeforeConnect;
-        if (!session.isPersistent() && session.connection != null && session.connection.isRevoked()) {
-            session.revocation = "the security file no longer gives the client the same grants";
-        }
+
         own.apply(Transition.DISCONNECT);
         session.connection = null;
         session.disconnectedAt = clock.millis();

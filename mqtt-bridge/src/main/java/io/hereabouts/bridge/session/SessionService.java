@@ -112,6 +112,12 @@ public final class SessionService {
         return sessions.coordinator.revoke(client, reason);
     }
 
+    /** Disconnects a client with reason code 0x98, and keeps its session. Must be called on the edge loop. */
+    void closeConnection(String client, String reason) {
+        loop.assertInLoop();
+        sessions.coordinator.disconnect(client, /* endsSession= */ false, reason);
+    }
+
     /** Passes a client's PUBACK, PUBREC and PUBCOMP packets to its outbox. */
     public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
         loop.execute(() -> sessions.coordinator.acknowledged(connection, acknowledgements, loop.now()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class ClientTableTest {
         assertDenied("of a user");
         assertDenied("without a user");
         assertThat(table.of("granted").grants().mayInspect(NEIGHBORHOOD)).isTrue();
-        assertThat(table.of("granted").grants().mayReadTopic("t")).isTrue();
+        assertThat(table.of("granted").grants().mayRead("t", Selection.PLAIN)).isTrue();
     }
 
     @Test
@@ -58,6 +59,8 @@ class ClientTableTest {
         assertThat(table.of(client).grants().mayInspect(NEIGHBORHOOD))
                 .as(client)
                 .isFalse();
-        assertThat(table.of(client).grants().mayReadTopic("t")).as(client).isFalse();
+        assertThat(table.of(client).grants().mayRead("t", Selection.PLAIN))
+                .as(client)
+                .isFalse();
     }
 }

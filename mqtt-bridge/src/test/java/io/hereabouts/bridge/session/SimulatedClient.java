@@ -8,7 +8,6 @@ import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.avro.Publication;
@@ -23,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -187,11 +185,6 @@ final class SimulatedClient {
         }
 
         @Override
-        public Optional<String> missingPermission(Constraint constraint) {
-            return Optional.empty();
-        }
-
-        @Override
         public Remote remote() {
             return new Remote("", "", "5.0");
         }
@@ -199,11 +192,6 @@ final class SimulatedClient {
         @Override
         public long number() {
             return number;
-        }
-
-        @Override
-        public boolean isRevoked() {
-            return false;
         }
 
         @Override

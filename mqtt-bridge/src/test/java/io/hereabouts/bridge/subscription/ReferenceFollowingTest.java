@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
+import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
@@ -54,7 +55,7 @@ class ReferenceFollowingTest {
         }
 
         @Override
-        public boolean mayReadTopic(String topic) {
+        public boolean mayRead(String topic, Selection selection) {
             return true;
         }
     }

@@ -20,6 +20,7 @@ public enum DropReason {
     PACKET_TOO_LARGE("the packet exceeds the client's Maximum Packet Size"),
     OUTSIDE_GEOFENCE(
             "the client has left the message's geofence while the message waited, or no member of a group is inside"),
+    NOT_AUTHORIZED("the security file no longer allows the client to read the message"),
     TOO_COSTLY("the client's geofences and content filters have exceeded its CPU quota"),
     GROUP_GONE("the shared subscription has no member left"),
     NOT_REROUTED(

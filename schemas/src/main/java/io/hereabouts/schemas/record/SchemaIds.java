@@ -77,7 +77,8 @@ public final class SchemaIds {
     public static final int EDGE_REMOVAL = BASE + 14;
     public static final int WILL = BASE + 15;
     public static final int SESSION_CLAIM = BASE + 16;
-    public static final int QUEUE_PAGE = BASE + 18;
+    public static final int QUEUE_PAGE = BASE + 53;
+    public static final int QUEUE_PAGE_WITHOUT_CAUSES = BASE + 18;
     public static final int EDGE_CHECKPOINT = BASE + 51;
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
@@ -134,6 +135,7 @@ public final class SchemaIds {
     /** The schemas, by id, that earlier releases wrote. This release only reads them. */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
             Map.entry(DELIVERY_WITHOUT_LEADER_EPOCH, "delivery-3.0.avsc"),
+            Map.entry(QUEUE_PAGE_WITHOUT_CAUSES, "queue_page-3.0.avsc"),
             Map.entry(BASE + 19, "edge_checkpoint-3.0.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 11, "edge_lease-2.0.avsc"),

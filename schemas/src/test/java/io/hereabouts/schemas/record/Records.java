@@ -1,6 +1,7 @@
 package io.hereabouts.schemas.record;
 
 import io.hereabouts.schemas.avro.Applied;
+import io.hereabouts.schemas.avro.CopyCause;
 import io.hereabouts.schemas.avro.CopyKind;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
@@ -110,7 +111,8 @@ final class Records {
                         null,
                         r.nextBoolean() ? null : queue(r),
                         null);
-            case SchemaIds.QUEUE_PAGE -> new QueuePage(list(r, () -> copyKind(r)), list(r, () -> copy(r)));
+            case SchemaIds.QUEUE_PAGE ->
+                new QueuePage(list(r, () -> copyKind(r)), list(r, () -> cause(r)), list(r, () -> copy(r)));
             case SchemaIds.EDGE_CHECKPOINT ->
                 new EdgeCheckpoint(
                         text(r),
@@ -171,7 +173,13 @@ final class Records {
                 list(r, () -> text(r)),
                 text(r),
                 list(r, () -> text(r)),
-                r.nextBoolean());
+                r.nextBoolean(),
+                list(r, () -> integer(r)));
+    }
+
+    private static CopyCause cause(SplittableRandom r) {
+        return new CopyCause(
+                text(r), list(r, () -> text(r)), list(r, () -> text(r)), text(r), integer(r), text(r), r.nextBoolean());
     }
 
     private static QueuedCopy copy(SplittableRandom r) {

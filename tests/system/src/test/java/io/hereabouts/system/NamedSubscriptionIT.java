@@ -395,6 +395,10 @@ class NamedSubscriptionIT {
 
         writeSecurityFile("read-world");
         awaitServed(secured, "reader", each -> !each.isSuspended());
+        writeSecurityFile("read-state");
+        awaitServed(secured, "reader", Constraint::isSuspended);
+        writeSecurityFile("read-world");
+        awaitServed(secured, "reader", each -> !each.isSuspended());
 
         define("granted", IN_ZONES);
         awaitServed(secured, "reader", each -> !NeighborhoodDescriptor.hasFilter(each.descriptor()));

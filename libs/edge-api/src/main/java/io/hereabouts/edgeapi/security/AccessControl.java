@@ -2,9 +2,8 @@ package io.hereabouts.edgeapi.security;
 
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
-import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.security.Selection.Feature;
 import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.ops.CriticalThreads;
@@ -154,19 +153,6 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Returns whether the user of a session still has the ACL with which the session began. A changed password or token
-     * key does not matter here, because the client can resume its session with new credentials.
-     *
-     * @param aclDigest the {@linkplain Acl#digest digest} that is stored with the session
-     */
-    public boolean hasSameAcl(Admission admission, String aclDigest) {
-        return aclOfRoles(admission)
-                .filter(Acl::hasGrants)
-                .filter(acl -> acl.digest(admission.user()).equals(aclDigest))
-                .isPresent();
-    }
-
-    /**
      * Returns the ACL that results from the current roles of a session's user; empty if the user has been removed.
      * Unlike {@link #reauthorize}, this method does not check whether the password or the token key is still valid.
      */
@@ -177,8 +163,7 @@ public final class AccessControl implements AutoCloseable {
 
     /**
      * Returns whether a client may use the share name of a subscription. If any grant reserves that share name, the
-     * client needs such a grant for the subscription's topic filter. Reservations are not part of the {@link Acl}, so
-     * that adding a reservation does not end the sessions of the group's legitimate members.
+     * client needs such a grant for the subscription's topic filter.
      */
     public boolean mayJoinGroup(Admission admission, Subscription subscription) {
         return !subscription.isShared()
@@ -206,18 +191,19 @@ public final class AccessControl implements AutoCloseable {
     /**
      * Returns the part of a constraint for which a client lacks a permission, as in "a stage's filter needs
      * read-world"; empty if it lacks none. The messages that pass a stage filter reveal the properties of their
-     * entities, and those near a moving entity reveal its position. These rules are not part of the {@link Acl}, so
-     * that granting a permission ends no session.
+     * entities, and those near a moving entity reveal its position.
      */
-    public Optional<String> missingPermission(Admission admission, Constraint constraint) {
-        if (NeighborhoodDescriptor.hasFilter(constraint.descriptor()) && !mayInspect(admission, constraint.granted())) {
+    public Optional<String> missingPermission(Admission admission, Selection selection) {
+        NeighborhoodId neighborhood = selection.neighborhood();
+        if (neighborhood != null && selection.has(Feature.STAGE_FILTER) && !mayInspect(admission, neighborhood)) {
             return Optional.of("a stage's filter needs read-world, or a grant that names the neighborhood");
         }
-        if (constraint.geofence() instanceof Geofence.AroundEntity
-                && !file.content().has(admission, Permission.READ_STATE)) {
+        if (selection.has(Feature.AROUND_ENTITY) && !file.content().has(admission, Permission.READ_STATE)) {
             return Optional.of("a geofence around an entity needs read-state");
         }
-        return constraint.followsReferences() && !mayFollowReferences(admission, constraint.granted())
+        return neighborhood != null
+                        && selection.has(Feature.MOVING_REFERENCE)
+                        && !mayFollowReferences(admission, neighborhood)
                 ? Optional.of("a moving reference needs read-state, or a grant that names the neighborhood")
                 : Optional.empty();
     }

@@ -1,8 +1,8 @@
 package io.hereabouts.edgeapi.security;
 
+import io.hereabouts.edgeapi.security.Selection.Feature;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.mqtt.SystemTopics;
@@ -38,15 +38,18 @@ public final class Acl {
         }
 
         /**
-         * Returns whether the requested neighborhood has a moving stage, and this grant does not name that
-         * neighborhood. The client has then chosen the area itself, which reveals as much about publishers as a
-         * geofence does.
+         * Returns whether this grant allows the selection on its topics. A moving stage that the client has chosen
+         * itself reveals as much about publishers as a geofence does. A grant that names a neighborhood with a moving
+         * stage covers only the fixes (position reports) inside the area of that stage.
          */
-        private boolean hasClientChosenMovingStage(Optional<NeighborhoodDescriptor> requested) {
-            return requested.flatMap(NeighborhoodDescriptor::movingStage).isPresent()
-                    && !(within instanceof SubscribeScope.Some some
-                            && some.neighborhoods()
-                                    .contains(requested.orElseThrow().id()));
+        private boolean covers(Selection requested) {
+            if (!within.covers(requested) || (requested.has(Feature.GEOFENCE) && !geofences)) {
+                return false;
+            }
+            boolean isNamed = within instanceof SubscribeScope.Some some
+                    && !some.neighborhoods().isEmpty();
+            return !requested.has(Feature.MOVING_STAGE)
+                    || (isNamed ? !requested.has(Feature.FIXES_OUTSIDE) : geofences);
         }
 
         private String canonical() {
@@ -95,21 +98,21 @@ public final class Acl {
      * Returns whether the client may make a subscription.
      *
      * @param topicFilter the topic filter without {@code $share/group/}
-     * @param neighborhood empty if the subscription has no neighborhood
-     * @param geofence whether the subscription has a geofence
      */
-    public boolean maySubscribe(
-            TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood, boolean geofence) {
-        return subscribeGrants(topicFilter, geofence)
-                .anyMatch(grant -> grant.within().covers(neighborhood)
-                        && (grant.geofences() || !grant.hasClientChosenMovingStage(neighborhood)));
+    public boolean maySubscribe(TopicFilter topicFilter, Selection selection) {
+        return subscribeGrants(topicFilter, /* geofence= */ false).anyMatch(grant -> grant.covers(selection));
     }
 
-    /** Returns whether the client may subscribe to this topic name without a neighborhood. */
-    public boolean mayReadTopic(String topic) {
-        return subscribing.stream()
-                .anyMatch(grant -> grant.within().covers(Optional.empty())
-                        && grant.topics().stream().anyMatch(filter -> filter.matches(topic)));
+    /** Returns whether the client may receive a message with this topic name through such a subscription. */
+    public boolean mayRead(String topic, Selection selection) {
+        for (Subscribe grant : subscribing) {
+            for (TopicFilter granted : grant.topics()) {
+                if (granted.matches(topic) && grant.covers(selection)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**
@@ -128,20 +131,6 @@ public final class Acl {
                 .filter(grant -> grant.geofences() || !geofence)
                 .filter(grant -> membersOnly
                         || grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
-    }
-
-    /**
-     * Returns whether the client's events may depend on fixes (position reports) outside the area of the neighborhood's
-     * moving stage. True if there is no moving stage. Otherwise the client needs a grant that lets it choose any area,
-     * because a grant that names the neighborhood covers only fixes inside that area.
-     */
-    public boolean mayTestFixesOutside(TopicFilter topicFilter, Optional<NeighborhoodDescriptor> neighborhood) {
-        return neighborhood.flatMap(NeighborhoodDescriptor::movingStage).isEmpty()
-                || subscribing.stream()
-                        .anyMatch(grant -> grant.geofences()
-                                && grant.hasClientChosenMovingStage(neighborhood)
-                                && grant.within().covers(neighborhood)
-                                && grant.topics().stream().anyMatch(granted -> Coverage.covers(granted, topicFilter)));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.hereabouts.edgeapi.security;
 import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -46,7 +47,12 @@ public record Admission(Identity identity, Proof proof, Set<String> roles, Optio
         return identity.user();
     }
 
-    /** Converts the admission to the record that is stored with the session, including the digest of the given ACL. */
+    /** Returns the part of a record that a session needs. Only a will needs the two hashes, which take 200 bytes. */
+    public static StoredAdmission withoutHashes(StoredAdmission full) {
+        return new StoredAdmission(full.getUser(), full.getMethod(), "", List.copyOf(full.getRoles()), "");
+    }
+
+    /** Converts the admission to the record that is stored with a will, including the digest of the given ACL. */
     public StoredAdmission toRecord(Acl acl) {
         AdmissionMethod method = proof instanceof Anonymous ? AdmissionMethod.ANONYMOUS : AdmissionMethod.CERTIFICATE;
         String fingerprint = "";

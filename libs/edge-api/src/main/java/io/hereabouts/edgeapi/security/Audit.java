@@ -66,6 +66,13 @@ public final class Audit {
         }
     }
 
+    /** Logs that the edge has removed a subscription that the security file no longer allows. */
+    public void subscriptionRevoked(String client, String cause) {
+        if (mayLog("lines")) {
+            LOG.warn("revoked a subscription of client {}: {}", quoted(client), quoted(cause));
+        }
+    }
+
     /** Logs an accepted subscription that will receive nothing under the current rules. */
     public void subscribedToUnknownEvents(String client, String topicFilter) {
         if (mayLog("lines")) {

@@ -1,21 +1,15 @@
 package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The neighborhoods to which a grant allows subscribing: its {@code within} in the security file. Immutable. */
 sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScope.Plain, SubscribeScope.Some {
 
-    /**
-     * Returns whether this scope is certain to allow a subscription to the neighborhood.
-     *
-     * @param requested empty for a subscription without a neighborhood
-     */
-    boolean covers(Optional<NeighborhoodDescriptor> requested);
+    /** Returns whether this scope is certain to allow a subscription to the selected neighborhood, or to none. */
+    boolean covers(Selection requested);
 
     /** Returns the {@link Canonical} text of this scope, which becomes part of the ACL's digest. */
     String canonical();
@@ -23,7 +17,7 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
     /** The scope that allows all subscriptions, with or without a neighborhood. */
     record Everywhere() implements SubscribeScope {
         @Override
-        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
+        public boolean covers(Selection requested) {
             return true;
         }
 
@@ -36,8 +30,8 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
     /** The scope that allows only subscriptions without a neighborhood. They reveal nothing about the world model. */
     record Plain() implements SubscribeScope {
         @Override
-        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
-            return requested.isEmpty();
+        public boolean covers(Selection requested) {
+            return requested.neighborhood() == null;
         }
 
         @Override
@@ -59,13 +53,10 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
         }
 
         @Override
-        public boolean covers(Optional<NeighborhoodDescriptor> requested) {
-            if (requested.isEmpty()) {
-                return false;
-            }
-            NeighborhoodDescriptor descriptor = requested.get();
-            return (neighborhoods.isEmpty() || neighborhoods.contains(descriptor.id()))
-                    && (categories.isEmpty() || selectsOnly(descriptor));
+        public boolean covers(Selection requested) {
+            return requested.neighborhood() != null
+                    && (neighborhoods.isEmpty() || neighborhoods.contains(requested.neighborhood()))
+                    && (categories.isEmpty() || includesAll(requested.categories()));
         }
 
         @Override
@@ -78,11 +69,9 @@ sealed interface SubscribeScope permits SubscribeScope.Everywhere, SubscribeScop
                                     "neighborhoods", neighborhoods.stream().map(NeighborhoodId::value))));
         }
 
-        private boolean selectsOnly(NeighborhoodDescriptor descriptor) {
-            return !descriptor.takesAnyEntity()
-                    && descriptor.select().stream()
-                            .flatMap(stage -> descriptor.stages().get(stage).categories().stream())
-                            .allMatch(found -> categories.stream().anyMatch(c -> c.selects(found)));
+        private boolean includesAll(List<Category> selected) {
+            return !selected.isEmpty()
+                    && selected.stream().allMatch(found -> categories.stream().anyMatch(c -> c.selects(found)));
         }
     }
 }

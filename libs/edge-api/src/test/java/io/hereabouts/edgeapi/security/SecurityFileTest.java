@@ -90,8 +90,9 @@ class SecurityFileTest {
     private static boolean subscribes(Acl acl, String filter, String... descriptors) {
         return acl.maySubscribe(
                 TopicFilter.parse(filter),
-                List.of(descriptors).stream().findFirst().map(SecurityFileTest::descriptor),
-                false);
+                descriptors.length == 0
+                        ? Selection.PLAIN
+                        : Selection.parse(descriptor(descriptors[0]).canonicalText()));
     }
 
     @Test
@@ -246,7 +247,9 @@ class SecurityFileTest {
                         .formatted(MOVING, grant))
                 .acl(new Identity("c", Optional.empty()), Set.of("r"));
 
-        assertThat(acl.maySubscribe(TopicFilter.parse("t"), Optional.of(descriptor(MOVING)), false))
+        assertThat(acl.maySubscribe(
+                        TopicFilter.parse("t"),
+                        Selection.parse(descriptor(MOVING).canonicalText())))
                 .isEqualTo(granted);
     }
 

@@ -1,0 +1,89 @@
+package io.hereabouts.edgeapi.security;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.neighborhood.InvalidDescriptorException;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts about a subscription's {@link Constraint} on which its authorization depends. A queued message keeps the
+ * selection of its subscription, so that the message can be authorized after that subscription is gone. Immutable.
+ *
+ * @param neighborhood the id by which a grant names the neighborhood; null if the subscription has none
+ * @param categories the categories that the neighborhood selects; empty if it takes any entity
+ */
+public record Selection(@Nullable NeighborhoodId neighborhood, List<Category> categories, Set<Feature> features) {
+
+    /** A part of a constraint that needs a grant or a permission of its own. Stored queues contain these names. */
+    public enum Feature {
+        /** See {@link Constraint#revealsLocations}. */
+        GEOFENCE,
+        /** See {@link Constraint#testsFixesOutside}. */
+        FIXES_OUTSIDE,
+        AROUND_ENTITY,
+        MOVING_REFERENCE,
+        MOVING_STAGE,
+        STAGE_FILTER
+    }
+
+    public static final Selection PLAIN = new Selection(null, List.of(), Set.of());
+
+    /** The parsed descriptors. An entry lasts as long as a constraint refers to its text. */
+    private static final LoadingCache<String, Selection> BY_DESCRIPTOR =
+            CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(Selection::parse));
+
+    public Selection {
+        categories = List.copyOf(categories);
+        features = Set.copyOf(features);
+    }
+
+    /** Returns the selection of a constraint. The first call for a constraint parses its descriptor. */
+    public static Selection of(Constraint constraint) {
+        return (constraint.descriptor().isEmpty() ? PLAIN : BY_DESCRIPTOR.getUnchecked(constraint.descriptor()))
+                .withIf(constraint.revealsLocations(), Feature.GEOFENCE)
+                .withIf(constraint.testsFixesOutside(), Feature.FIXES_OUTSIDE)
+                .withIf(constraint.geofence() instanceof Geofence.AroundEntity, Feature.AROUND_ENTITY)
+                .withIf(constraint.followsReferences(), Feature.MOVING_REFERENCE);
+    }
+
+    static Selection parse(String canonical) {
+        return new Selection(NeighborhoodId.ofCanonical(canonical), categoriesOf(canonical), Set.of())
+                .withIf(NeighborhoodDescriptor.isMoving(canonical), Feature.MOVING_STAGE)
+                .withIf(NeighborhoodDescriptor.hasFilter(canonical), Feature.STAGE_FILTER);
+    }
+
+    private static List<Category> categoriesOf(String canonical) {
+        try {
+            NeighborhoodDescriptor descriptor = DescriptorParser.CANONICAL.parse(canonical);
+            return descriptor.select().stream()
+                    .flatMap(stage -> descriptor.stages().get(stage).categories().stream())
+                    .toList();
+        } catch (InvalidDescriptorException e) {
+            // An earlier release has stored this descriptor. No grant for categories covers it.
+            return List.of();
+        }
+    }
+
+    Selection withIf(boolean condition, Feature feature) {
+        if (!condition) {
+            return this;
+        }
+        Set<Feature> more = EnumSet.of(feature);
+        more.addAll(features);
+        return new Selection(neighborhood, categories, more);
+    }
+
+    public boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+}

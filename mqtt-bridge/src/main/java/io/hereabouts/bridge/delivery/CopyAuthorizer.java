@@ -1,0 +1,104 @@
+package io.hereabouts.bridge.delivery;
+
+import io.hereabouts.bridge.runtime.ClientAttributes;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.security.Selection;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.schemas.mqtt.SystemTopics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes each copy at the moment when it is sent or resent. A change of the security file therefore applies to all
+ * queues at once, although no queue is read or written for it. Owned by the edge loop.
+ */
+final class CopyAuthorizer {
+
+    private final ClientTable sessions;
+    private final SubscriptionTable subscriptions;
+
+    CopyAuthorizer(ClientTable sessions, SubscriptionTable subscriptions) {
+        this.sessions = sessions;
+        this.subscriptions = subscriptions;
+    }
+
+    /**
+     * Returns the recipient without the names, identifiers and events of the causes that are now forbidden, because
+     * those would reveal where the publisher is. The result is redacted if the client may see only the events.
+     *
+     * @return null if the client, which must be connected, may not receive the copy at all
+     */
+    @Nullable
+    Recipient authorize(Recipient queued, String topic) {
+        ClientAttributes client = sessions.of(queued.client());
+        if (client.admission() == null) {
+            return queued;
+        }
+        Grants grants = client.grants();
+        CopyForm form = queued.form();
+        if (form.names().isEmpty()
+                && form.events().isEmpty()
+                && form.topicPrefix().isEmpty()) {
+            return grants.mayRead(topic, Selection.PLAIN) || SystemTopics.isStatus(topic) ? queued : null;
+        }
+        List<Cause> causes = queued.causes().isEmpty() ? inferCauses(queued, topic) : queued.causes();
+        List<Cause> allowed = causes.stream()
+                .filter(cause -> grants.mayRead(topic, cause.selection()))
+                .toList();
+        if (allowed.isEmpty()) {
+            return null;
+        }
+        Recipient rest = allowed.size() == queued.causes().size() ? queued : restrict(queued, allowed);
+        return allowed.stream().anyMatch(Cause::covered) || grants.mayRead(topic, Selection.PLAIN)
+                ? rest
+                : rest.with(form.topicPrefix(), rest.form().events(), /* redacted= */ true);
+    }
+
+    private static Recipient restrict(Recipient queued, List<Cause> allowed) {
+        Set<String> names = allowed.stream().map(Cause::name).collect(Collectors.toSet());
+        Set<String> events = allowed.stream().map(Cause::event).collect(Collectors.toSet());
+        var form = new CopyForm(
+                queued.form().topicPrefix(),
+                queued.names().stream()
+                        .filter(name -> names.contains(name.value()))
+                        .toList(),
+                queued.form().events().stream()
+                        .filter(event -> events.contains(event.text()))
+                        .toList(),
+                queued.form().redacted());
+        List<Integer> identifiers = allowed.stream()
+                .map(Cause::identifier)
+                .filter(id -> id != 0)
+                .distinct()
+                .toList();
+        return new Recipient(
+                queued.client(), queued.qos(), identifiers, queued.retain(), queued.group(), form, allowed);
+    }
+
+    /** Finds the subscriptions of a copy by their names, because version 3.0.0 has stored no causes. */
+    private List<Cause> inferCauses(Recipient queued, String topic) {
+        List<Cause> causes = new ArrayList<>();
+        for (Subscription each : subscriptions.ofClient(queued.client())) {
+            if (!each.topicFilter().matches(topic) || each.constraint().isSuspended()) {
+                continue;
+            }
+            CopyForm own = Recipients.of(each, queued.qos()).form();
+            if (each.constraint().detection() != null) {
+                queued.form().events().stream()
+                        .filter(event -> event.name().equals(Recipients.nameInEvents(each)))
+                        .forEach(event -> causes.add(Cause.of(each)
+                                .withEvent(event, event.event() != Event.EXIT && event.event() != Event.CROSS)));
+            } else if (own.topicPrefix().equals(queued.form().topicPrefix())
+                    && queued.names().containsAll(own.names())) {
+                causes.add(Cause.of(each));
+            }
+        }
+        return causes;
+    }
+}

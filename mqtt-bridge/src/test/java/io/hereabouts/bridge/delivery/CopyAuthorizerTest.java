@@ -1,0 +1,122 @@
+package io.hereabouts.bridge.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.Grants;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.edgeapi.security.Selection;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.geofence.Event;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.ShareName;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.AdmissionMethod;
+import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.avro.StoredAdmission;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class CopyAuthorizerTest {
+
+    private static final Subscription NORTH = subscription("north", NameKind.NEIGHBORHOOD_ID, 1);
+    private static final Subscription SOUTH = subscription("south", NameKind.NEIGHBORHOOD_ID, 2);
+
+    private record Allowed(List<Selection> selections) implements Grants {
+        @Override
+        public boolean mayInspect(NeighborhoodId neighborhood) {
+            return false;
+        }
+
+        @Override
+        public boolean mayFollowReferences(NeighborhoodId neighborhood) {
+            return false;
+        }
+
+        @Override
+        public boolean mayRead(String topic, Selection selection) {
+            return selections.contains(selection);
+        }
+    }
+
+    private final ClientTable sessions = new ClientTable(new ClientLocations(Optional.empty()));
+    private final SubscriptionTable table = new SubscriptionTable(sessions.locations());
+
+    private static Subscription subscription(String name, NameKind kind, int number) {
+        String descriptor = "{\"stages\":[{\"categories\":[\"c" + number + "\"]}]}";
+        Constraint constraint = Constraint.of(
+                new Constraint.Name(name, kind), NeighborhoodId.ofCanonical(descriptor), descriptor, null, null, null);
+        return new Subscription(
+                "c",
+                TopicFilter.parse("t"),
+                ShareName.NONE,
+                constraint,
+                new Subscription.Options(1, false, false, 0, number));
+    }
+
+    private static Selection of(Subscription subscription) {
+        return Selection.of(subscription.constraint());
+    }
+
+    /** Returns the recipient of these events, as it is read from a stored page. */
+    private static Recipient queued(Detected... events) {
+        var recipients = new Recipients(true);
+        List.of(events).forEach(recipients::detected);
+        List<Recipient> out = new ArrayList<>();
+        recipients.addTo(out, 1);
+        var copy = new Copy(new RecordRef(new TopicPartition("d", 0), 0, 0, 0, 0), out.get(0), 0);
+        return Page.of(List.of(copy)).copies("c").get(0).recipient;
+    }
+
+    private Optional<Recipient> sent(Recipient queued, Selection... allowed) {
+        sessions.add("c", "u", new StoredAdmission("u", AdmissionMethod.PASSWORD, "", List.of(), ""));
+        sessions.grant("c", new Allowed(List.of(allowed)));
+        return Optional.ofNullable(new CopyAuthorizer(sessions, table).authorize(queued, "t"));
+    }
+
+    @Test
+    void shouldRevealNothingAboutTheAreaThatIsNoLongerGranted() {
+        Recipient both = queued(new Detected(NORTH, Event.EXIT, false), new Detected(SOUTH, Event.ENTER, true));
+
+        assertThat(sent(both, of(NORTH), of(SOUTH))).contains(both);
+        Recipient exit = sent(both, of(NORTH)).orElseThrow();
+        assertThat(exit.form())
+                .isEqualTo(new CopyForm("", List.of(), List.of(new CopyForm.NamedEvent(Event.EXIT, "north")), true));
+        assertThat(exit.subscriptionIdentifiers()).containsExactly(1);
+        assertThat(sent(both, of(NORTH), Selection.PLAIN).orElseThrow().form().redacted())
+                .isFalse();
+        assertThat(sent(both, Selection.PLAIN)).isEmpty();
+    }
+
+    @Test
+    void shouldAuthorizeANamedSubscriptionByTheDefinitionThatHasMatched() {
+        Subscription before = subscription("hereabouts/in/depot/+", NameKind.TOPIC, 1);
+        Subscription after = subscription("hereabouts/in/depot/+", NameKind.TOPIC, 2);
+        Recipient enter = queued(new Detected(before, Event.ENTER, true));
+        table.put(after);
+
+        assertThat(sent(enter, of(after))).isEmpty();
+        assertThat(sent(enter, of(before))).contains(enter);
+    }
+
+    @Test
+    void shouldAuthorizeACopyOfVersion3ByItsSubscription() throws UndecodableException {
+        // These bytes are a page with one copy, whose neighborhood-id is "north".
+        byte[] page = HexFormat.of()
+                .parseHex("003b9aca12" + "0202640002" + "020a6e6f72746800" + "0000000000000000" + "02000000000000");
+        Recipient stored = Page.of("c", page).copies("c").get(0).recipient;
+        table.put(NORTH);
+        table.put(SOUTH);
+
+        assertThat(sent(stored, of(NORTH)).orElseThrow().names()).hasSize(1);
+        assertThat(sent(stored, of(SOUTH))).isEmpty();
+    }
+}
