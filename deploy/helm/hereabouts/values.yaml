@@ -47,6 +47,7 @@ mqtt:
     enabled: false
     listeners: [tls]
     type: LoadBalancer
+    # If your load balancer can hash by source address, select that here, so that a device returns to the same edge.
     annotations: {}
     # "Local" preserves the addresses of clients. The edges limit failed logins by address.
     externalTrafficPolicy: Local

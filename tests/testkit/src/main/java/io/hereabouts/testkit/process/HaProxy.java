@@ -49,7 +49,7 @@ public final class HaProxy implements AutoCloseable {
             default-server inter 200ms rise 1 fall 1
             """;
 
-    private static final String AS_SHIPPED =
+    static final String AS_SHIPPED =
             """
             acl is_mqtt req.payload(0,1) -m bin 10
             acl is_complete req.payload(0,0),mqtt_is_valid
