@@ -149,7 +149,8 @@ services:
       HEREABOUTS_MQTT_LISTENERS: tcp,websocket
       HEREABOUTS_MQTT_PROXY_PROTOCOL: "true"
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx2g}
-    stop_grace_period: 30s
+    # An edge takes up to 30 s to disconnect its clients, and then stores its sessions.
+    stop_grace_period: 60s
     # Only this user can read the edge ids in an existing volume.
     user: "10000:0"
     working_dir: /var/lib/hereabouts-edges

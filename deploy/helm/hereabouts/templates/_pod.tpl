@@ -99,7 +99,8 @@ spec:
   {{- if $isJob }}
   restartPolicy: Never
   {{- else }}
-  terminationGracePeriodSeconds: 60
+  {{- /* After its preStop hook, an edge takes up to 30 s to disconnect its clients, and then stores its sessions. */}}
+  terminationGracePeriodSeconds: {{ eq .component "edge" | ternary 75 60 }}
   {{- end }}
   containers:
     - name: {{ .component }}

@@ -94,6 +94,11 @@ public final class Peers {
         return !isDown(edge, UNRESPONSIVE);
     }
 
+    public boolean isAnyOtherResponsive() {
+        return registry.checkpoints().keySet().stream()
+                .anyMatch(edge -> !edge.equals(self.value()) && isResponsive(edge));
+    }
+
     /**
      * Returns whether rendezvous hashing assigns a task to this edge. The choice is made among this edge and the other
      * responsive edges that are eligible.

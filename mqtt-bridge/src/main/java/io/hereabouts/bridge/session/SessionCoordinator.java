@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -248,13 +247,18 @@ final class SessionCoordinator implements OwnClaim.Driver {
 
     /** Refuses new connections, and ends each open connection once its PUBLISH packets are acknowledged. */
     void drain() {
+        refuseNewConnections();
+        connections().forEach(ClientConnection::drain);
+    }
+
+    /** Refuses the connections that have no CONNACK yet, and all later ones. Connected clients are still served. */
+    void refuseNewConnections() {
         draining = true;
         for (String client : connects.clients()) {
             ClientConnection connection = connects.of(client).orElseThrow();
             refuseWhileDraining(connection);
             lost(connection);
         }
-        connections().forEach(ClientConnection::drain);
     }
 
     /** Treats each connection that is still open as lost, which triggers its will. */
@@ -262,10 +266,8 @@ final class SessionCoordinator implements OwnClaim.Driver {
         connections().forEach(this::lost);
     }
 
-    private List<ClientConnection> connections() {
-        return claims.all().stream()
-                .flatMap(own -> Stream.ofNullable(own.session == null ? null : own.session.connection))
-                .toList();
+    List<ClientConnection> connections() {
+        return lifecycle.connections();
     }
 
     /**

@@ -39,11 +39,13 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -77,6 +79,7 @@ final class SessionLifecycle {
     private final SessionBudget budget;
     private final long maxExpirySeconds;
     private final ClientDirectory directory = new ClientDirectory();
+    private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
     /** The claims of the offline sessions. A claim must be removed before its session or its expiry changes. */
     private final NavigableSet<OwnClaim> expiries =
@@ -121,6 +124,11 @@ final class SessionLifecycle {
 
     ClientDirectory directory() {
         return directory;
+    }
+
+    /** Returns a copy of the connections that are attached to sessions, the oldest first. */
+    List<ClientConnection> connections() {
+        return List.copyOf(connections);
     }
 
     /** Records the admission and the user of a new or restored session. */
@@ -281,6 +289,7 @@ final class SessionLifecycle {
             session = open(own, deliveries.open(own.client), List.of());
         }
         session.connection = connection;
+        connections.add(connection);
         expiries.remove(own);
         table.admit(own.client, identity.admission());
         session.expiryBeforeConnect = session.expirySeconds;
@@ -324,6 +333,7 @@ final class SessionLifecycle {
         session.expirySeconds = own.state() == SessionState.ONLINE ? expirySeconds : session.expiryBeforeConnect;
 
         own.apply(Transition.DISCONNECT);
+        connections.remove(session.connection);
         session.connection = null;
         session.disconnectedAt = clock.millis();
         expiries.add(own);

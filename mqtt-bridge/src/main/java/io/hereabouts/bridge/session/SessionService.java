@@ -173,6 +173,10 @@ public final class SessionService {
 
     private void drain() {
         draining = true;
+        Shedding.run(
+                loop,
+                sessions.coordinator,
+                () -> !fencing.isFenced() && !store.isDown() && store.peers().isAnyOtherResponsive());
         loop.execute(sessions.coordinator::drain);
         var unused = await(sessions.coordinator::isDrained);
     }

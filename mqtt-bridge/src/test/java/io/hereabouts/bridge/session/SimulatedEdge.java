@@ -197,6 +197,9 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             interests.tick(kafka.now);
             activations.tick(kafka.now);
             sessions.tick();
+            if (draining) {
+                sessions.coordinator.connections().stream().findFirst().ifPresent(ClientConnection::drain);
+            }
         }
         if (kafka.now >= roundAt) {
             roundAt = kafka.now + Peers.ROUND.toMillis();
@@ -207,11 +210,11 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
         }
     }
 
-    /** Begins an orderly shutdown. */
+    /** Begins an orderly shutdown, which sheds one client in each tick. */
     void drain() {
         loop.add(() -> {
             draining = true;
-            sessions.coordinator.drain();
+            sessions.coordinator.refuseNewConnections();
         });
     }
 
