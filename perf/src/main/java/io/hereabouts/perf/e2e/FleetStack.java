@@ -162,7 +162,8 @@ final class FleetStack implements AutoCloseable {
 
     private void startProxies(HaProxy.Header header, List<HaProxy.Backend> backends) throws InterruptedException {
         for (int p = 0; p <= connected / CONNECTED_PER_PROXY; p++) {
-            proxies.add(HaProxy.startAsShipped(header, backends));
+            // Linux is slow to find a free port beyond 14,000 connections from one address to one broker.
+            proxies.add(HaProxy.startAsShipped(header, "127.0.0." + (1 + p), backends));
         }
     }
 

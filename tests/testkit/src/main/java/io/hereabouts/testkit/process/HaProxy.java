@@ -61,6 +61,7 @@ public final class HaProxy implements AutoCloseable {
             hash-type consistent
             default-server weight 256
             default-server inter 1s rise 1 fall 2
+            source %s
             """;
 
     /**
@@ -121,9 +122,14 @@ public final class HaProxy implements AutoCloseable {
         return launch(header, ROUND_ROBIN.formatted(clientAddress), backends);
     }
 
-    /** Starts an HAProxy that chooses and checks its backends as {@code deploy/docker/haproxy.cfg} does. */
-    public static HaProxy startAsShipped(Header header, List<Backend> backends) throws InterruptedException {
-        return launch(header, AS_SHIPPED, backends);
+    /**
+     * Starts an HAProxy that chooses and checks its backends as {@code deploy/docker/haproxy.cfg} does.
+     *
+     * @param source the loopback address from which HAProxy connects to the backends
+     */
+    public static HaProxy startAsShipped(Header header, String source, List<Backend> backends)
+            throws InterruptedException {
+        return launch(header, AS_SHIPPED.formatted(source), backends);
     }
 
     private static HaProxy launch(Header header, String balancing, List<Backend> backends) throws InterruptedException {
