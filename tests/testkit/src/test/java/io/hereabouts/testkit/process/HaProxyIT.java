@@ -84,6 +84,7 @@ class HaProxyIT {
                 ServerSocket third = greeter(2);
                 HaProxy haproxy = HaProxy.startAsShipped(
                         Header.NONE,
+                        "127.0.0.1",
                         Stream.of(first, second, third)
                                 .map(each -> Backend.unchecked(each.getLocalPort()))
                                 .toList())) {
