@@ -61,7 +61,6 @@ public final class HaProxy implements AutoCloseable {
             hash-type consistent
             default-server weight 256
             default-server inter 1s rise 1 fall 2
-            source %s
             """;
 
     /**
@@ -129,7 +128,7 @@ public final class HaProxy implements AutoCloseable {
      */
     public static HaProxy startAsShipped(Header header, String source, List<Backend> backends)
             throws InterruptedException {
-        return launch(header, AS_SHIPPED.formatted(source), backends);
+        return launch(header, AS_SHIPPED + "source " + source, backends);
     }
 
     private static HaProxy launch(Header header, String balancing, List<Backend> backends) throws InterruptedException {
