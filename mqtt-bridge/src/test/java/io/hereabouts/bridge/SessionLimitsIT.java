@@ -19,14 +19,14 @@ class SessionLimitsIT {
     @Test
     void shouldShareTheMemoryForSessionsAmongUsersAndCountAllEdges(@TempDir Path directory) throws IOException {
         try (SecuredStack secured = new SecuredStack(directory)) {
-            Edge first = secured.another("first", edge -> edge.set("edge.session-bytes", 100_000));
+            Edge first = secured.another("first", edge -> edge.set("edge.session-bytes", 60_000));
             int accepted = 0;
             while (accepted < 30 && leaveSession(first, "a" + accepted, "alice") == 0) {
                 accepted++;
             }
             assertThat(accepted).isBetween(5, 20);
 
-            Edge later = secured.another("later", edge -> edge.set("edge.session-bytes", 100_000));
+            Edge later = secured.another("later", edge -> edge.set("edge.session-bytes", 60_000));
             await().untilAsserted(() -> assertThat(memory(secured.stack)).hasSize(1));
             assertThat(leaveSession(later, "more", "alice")).isEqualTo(0x97);
             assertThat(leaveSession(later, "b", "bob")).isZero();

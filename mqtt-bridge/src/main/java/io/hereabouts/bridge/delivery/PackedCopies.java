@@ -26,6 +26,7 @@ final class PackedCopies extends AbstractQueue<Copy> {
     private record Kind(TopicPartition log, Recipient recipient) {
         boolean isPlain() {
             return recipient.group() == null
+                    && recipient.causes().isEmpty()
                     && recipient.subscriptionIdentifiers().isEmpty()
                     && recipient.form().equals(UNCHANGED);
         }

@@ -67,6 +67,10 @@ public final class SharedBudget {
         }
     }
 
+    public long limit() {
+        return limit;
+    }
+
     /** Returns the total amount that all users have in use. */
     public synchronized long used() {
         return used;

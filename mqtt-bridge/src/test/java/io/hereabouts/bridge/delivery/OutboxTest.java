@@ -395,6 +395,19 @@ class OutboxTest {
     }
 
     @Test
+    void shouldPackTheQueueWhileTheClientIsOffline() {
+        offerMany(recipient("c", 1), publication("m", 1, 0), 100);
+        assertThat(edge.outboxes().bufferedBytes()).isLessThan(2_000);
+
+        connect(1);
+        outbox.disconnected();
+        edge.log.answer();
+
+        assertThat(outbox.backlog().waiting()).isEqualTo(100);
+        assertThat(edge.outboxes().bufferedBytes()).isLessThan(2_000);
+    }
+
+    @Test
     void shouldNotTakeMemoryFromTheQueueOfAnotherUser() {
         configure(config -> config.set("edge.buffer-bytes", 40_000));
         offerUnread("other", "long", 1, 150);

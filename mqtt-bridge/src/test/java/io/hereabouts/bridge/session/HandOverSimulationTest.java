@@ -354,6 +354,23 @@ class HandOverSimulationTest {
     }
 
     @Test
+    void shouldChargeAStoredQueueOnEveryEdge() {
+        start(1);
+        clients.clear();
+        var client = new SimulatedClient("c", kafka, random, () -> SimulatedClient.request("c", false, 3_600, null));
+        queueWhileOffline(connectAndSubscribe(client, "topic"), 3_000);
+        runFor(310_000);
+
+        long charged = edges.get(0).table.memory().used();
+        assertThat(charged).isBetween(3_000 * 5L, 3_000 * 15L);
+        assertThat(edges)
+                .allSatisfy(edge -> assertThat(edge.table.memory().used()).isEqualTo(charged));
+        settle();
+        runFor(3_000);
+        assertThat(edges).allMatch(edge -> edge.table.memory().used() < 2_000);
+    }
+
+    @Test
     void shouldRarelyWriteAnOfflineSessionWithASteadyStreamAndLoseNothingInACrash() {
         start(1);
         clients.clear();
