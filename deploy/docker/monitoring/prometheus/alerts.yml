@@ -38,7 +38,8 @@ groups:
           sum by (job, instance, reason) (
             (hereabouts_edge_dropped_total{qos!="0",reason!~"expired|not_authorized|outside_geofence|session_ended"}
               and on (job, instance) process_uptime_seconds < 300)
-            or increase(hereabouts_edge_dropped_total{qos!="0",reason!~"expired|not_authorized|outside_geofence|session_ended"}[5m])
+            or increase(hereabouts_edge_dropped_total{
+              qos!="0",reason!~"expired|not_authorized|outside_geofence|session_ended"}[5m])
           ) > 0
         labels: {severity: critical}
         annotations:

@@ -19,6 +19,8 @@ final class DeviceSecrets {
     private DeviceSecrets() {}
 
     /**
+     * Generates a secret for each user name, and adds the hashes to the file.
+     *
      * @param names has one user name on each line
      * @param replace whether a user may already be in the file
      * @param secrets receives a line {@code user:secret} for each name
@@ -66,7 +68,10 @@ final class DeviceSecrets {
         return users;
     }
 
-    /** Creates a file with the permissions of the password file. It also serves as a lock against concurrent commands. */
+    /**
+     * Creates {@code FILE.new} with the permissions of the password file. The new file also serves as a lock against
+     * concurrent commands.
+     */
     private static Path createNextVersion(Path file) throws IOException, InputException {
         Path next = Path.of(file + ".new");
         try {

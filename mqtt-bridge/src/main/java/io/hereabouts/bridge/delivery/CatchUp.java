@@ -140,7 +140,7 @@ final class CatchUp {
         if (!outbox.progress.edge.equals(edge)) {
             resumeAt.put(outbox, consumed.getAsLong());
         } else {
-            // The decoded id is an equal object of its own.
+            // All sessions share one instance of the edge id, to save memory.
             outbox.progress.edge = edge;
         }
         woken.add(outbox.client);

@@ -54,20 +54,20 @@ final class CopyQueue {
         this.client = client;
     }
 
-    /** Returns the first copies, as far as they are objects that can have payloads. */
+    /** Returns the copies at the head of the queue that are {@link Copy} objects. Only these can have payloads. */
     Queue<Copy> unpacked() {
         return unpacked;
     }
 
-    /** Turns at most this many of the first copies into objects. {@link #unpacked} must be empty. */
+    /** Unpacks at most {@code limit} copies at the head of the queue. {@link #unpacked} must be empty. */
     void unpack(long limit) {
         refillFront();
         while (unpacked.size() < limit && !front.isEmpty()) {
-            ownUnpacked().add(front.remove());
+            writableUnpacked().add(front.remove());
         }
     }
 
-    /** Packs all objects. No copy may have a payload, or be waiting for one. */
+    /** Packs the {@link #unpacked} copies. No copy may have a payload, or be waiting for one. */
     void pack() {
         if (!unpacked.isEmpty() || front.isEmpty()) {
             front = packed(front());
@@ -75,7 +75,7 @@ final class CopyQueue {
         unpacked = NO_COPIES;
     }
 
-    private Deque<Copy> ownUnpacked() {
+    private Deque<Copy> writableUnpacked() {
         if (unpacked.isEmpty()) {
             unpacked = new ArrayDeque<>(2);
         }
@@ -110,7 +110,7 @@ final class CopyQueue {
 
     void add(Copy copy) {
         if (hasSpaceInFront() && (copy.message != null || (size > 0 && size < PAGE_SIZE))) {
-            ownUnpacked().add(copy);
+            writableUnpacked().add(copy);
         } else if (pages.isEmpty() && back.isEmpty() && size < PAGE_SIZE) {
             front = appended(front, copy);
         } else {
@@ -183,7 +183,7 @@ final class CopyQueue {
     void addFirst(Copy copy) {
         size++;
         headIndex--;
-        ownUnpacked().addFirst(copy);
+        writableUnpacked().addFirst(copy);
     }
 
     /**

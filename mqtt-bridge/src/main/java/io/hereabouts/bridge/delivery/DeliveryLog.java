@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  * stay incomplete.
  */
 public interface DeliveryLog {
-    /** The number of consecutive records that one {@linkplain #lookUp lookup} can be expected to return at most. */
+    /** The maximum number of records that a {@linkplain #lookUp lookup} in Kafka returns. */
     int LOOKUP_RECORDS = 128;
 
     /**
@@ -59,7 +59,7 @@ public interface DeliveryLog {
         CompletableFuture<Long> append(ProducerRecord<byte[], byte[]> record);
     }
 
-    /** Returns the writer for {@link Parking}; empty if messages cannot be parked, as in the journal of a field edge. */
+    /** Returns the writer for {@link Parking}; empty if this log, such as a journal, cannot park messages. */
     default Optional<Appender> appender() {
         return Optional.empty();
     }

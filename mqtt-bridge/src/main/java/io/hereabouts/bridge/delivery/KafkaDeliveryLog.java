@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link DeliveryLog} of an ordinary edge, which reads from Kafka. Reads and lookups have separate consumers, so
- * that a client with a long backlog and a crowd of waking devices do not wait for each other. Thread-safe.
+ * that a client with a long backlog and reconnecting clients with short queues do not wait for each other. Thread-safe.
  */
 public final class KafkaDeliveryLog implements DeliveryLog {
 

@@ -24,7 +24,8 @@ final class LongestQueues {
             Comparator.<Outbox>comparingInt(outbox -> outbox.roundedLength).thenComparing(outbox -> outbox.client);
 
     /**
-     * The outboxes whose queues are not empty, by user and sorted by length. The user is null without a security file.
+     * The outboxes with at least {@link #MIN_LENGTH} queued copies, by user and sorted by length. The user is null
+     * without a security file.
      */
     private final Map<@Nullable String, NavigableSet<Outbox>> byUser = new HashMap<>();
 

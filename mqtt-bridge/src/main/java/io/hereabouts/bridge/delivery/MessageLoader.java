@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Loads the messages of queued copies from Kafka, given their {@link RecordRef}s. One read serves all requests for the
  * records that it returns.
  *
- * <p>Long backlogs share one sweep over each log, in the order of its offsets. The few messages of a waking device are
+ * <p>Long backlogs share one sweep over each log, in the order of its offsets. The messages of a short queue are
  * scattered, so they are {@linkplain DeliveryLog#lookUp looked up} in parallel. Owned by the edge loop.
  */
 final class MessageLoader {
@@ -106,7 +106,7 @@ final class MessageLoader {
             var answered = requests.subMap(offset, Math.max(offset + 1, batch.next()));
             List<List<Request>> ready = List.copyOf(answered.values());
             answered.clear();
-            // A lookup can return a cached record from before a log truncation. Requests that mean another record at
+            // A lookup can return a cached record from before a log truncation. Requests for another record at
             // the same offset therefore get a read of their own.
             Predicate<Request> isOther = each -> each.ref().appendedAt() != first.appendedAt();
             List<Request> others = ready.get(0).stream().filter(isOther).toList();

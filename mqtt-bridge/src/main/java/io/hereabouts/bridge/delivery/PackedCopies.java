@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * to that object does not change the queue. Not thread-safe.
  */
 final class PackedCopies extends AbstractQueue<Copy> {
-    /** The properties that many copies have in common. The recipient has no client id, so that sessions share a kind. */
+    /**
+     * The properties that many copies have in common. The recipient has no client id, so that sessions share a kind.
+     */
     private record Kind(TopicPartition log, Recipient recipient) {
         boolean isPlain() {
             return recipient.group() == null

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when to <em>park</em> old queued messages: to copy them to the end of this edge's deliveries, so that the
  * deliveries around the originals can be deleted. The originals may be in the deliveries of any edge. A parked message
- * that stays queued is parked again later, so the copies need no cleanup of their own.
+ * that stays queued is parked again later, so parked records need no cleanup of their own.
  *
  * <p>A {@link ParkingPass} begins only if it frees many more records than the edge has queued. Its cost is therefore
  * small compared with that of the deliveries, and disk use is proportional to the queues. Owned by the edge loop.
@@ -43,7 +43,7 @@ public final class Parking {
     private long checks;
 
     /**
-     * Creates the parking of an edge.
+     * Creates an instance that parks nothing before the second {@link #check}.
      *
      * @param store writes the sessions of the clients to Kafka. Its result completes in a later task of the edge loop.
      */
@@ -58,7 +58,9 @@ public final class Parking {
         this.store = store;
     }
 
-    /** Begins to park the messages from before the previous call, if that is worthwhile. Must be called periodically. */
+    /**
+     * Begins to park the messages from before the previous call, if that is worthwhile. Must be called periodically.
+     */
     public void check() {
         DeliveryLog logs = deliveries.logs();
         DeliveryLog.Appender appender = logs.appender().orElse(null);

@@ -120,7 +120,8 @@ final class ParkingPass {
                     } else if (!failed) {
                         failed = true;
                         LOG.warn(
-                                "Cannot copy old queued messages to Kafka topic {}, so old deliveries stay on disk until the next attempt: {}",
+                                "Cannot copy old queued messages to Kafka topic {}, so old deliveries stay on disk"
+                                        + " until the next attempt: {}",
                                 log.topic(),
                                 failure == null ? "unexpected offset " + offset : failure.toString());
                     }

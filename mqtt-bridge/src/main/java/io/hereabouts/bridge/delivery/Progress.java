@@ -78,7 +78,7 @@ final class Progress {
             return false;
         }
         if (catchingUp && seen != null && seen.equals(restored)) {
-            // Many sessions share their restored watermarks.
+            // Many sessions share the restored watermarks, so these are copied before their first change.
             seen = seen.copy();
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));

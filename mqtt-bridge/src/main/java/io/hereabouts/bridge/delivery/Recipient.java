@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param retain {@code RETAINED} if the publication is sent as a retained message (MQTT 5.0 §3.3.1.3)
  * @param group the shared subscription group through which the client gets the publication; null if it is not shared
  * @param form the changes that are made to the publication for this client
- * @param causes may be empty if the session has no user, or if only plain subscriptions have matched
+ * @param causes the matches and events that {@link CopyAuthorizer} checks; may be empty if the session has no user, or
+ *     if only plain subscriptions have matched
  */
 public record Recipient(
         String client,

@@ -15,11 +15,11 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * Keeps the records that Kafka has returned together with a requested record. Commands for a fleet are neighbors in the
+ * Keeps the records that Kafka has returned together with a requested record. Commands for a fleet are adjacent in the
  * deliveries, so other devices will soon ask for these records. The records of one fetch share one array.
  *
  * <p>A full cache accepts nothing until it is cleared. Devices wake in random order, so evicting would not
- * raise the hit rate, but would move every fetched byte through the old generation of the heap.  Thread-safe.
+ * raise the hit rate, but would move every fetched byte through the old generation of the heap. Thread-safe.
  */
 final class RecordCache {
 

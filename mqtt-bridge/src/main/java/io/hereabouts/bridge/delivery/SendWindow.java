@@ -21,8 +21,8 @@ final class SendWindow {
     private @Nullable Deque<Copy> due;
     private int lastPacketId = Character.MAX_VALUE;
 
-    /** Allocates the collections, which an idle session does without. Returns the schedule. */
-    private Deque<Copy> open() {
+    /** Allocates the collections, unless they exist. Returns the copies that are due to be sent. */
+    private Deque<Copy> allocate() {
         if (due == null) {
             inFlight = new LinkedHashMap<>(2);
             due = new ArrayDeque<>(0);
@@ -58,7 +58,7 @@ final class SendWindow {
     private void put(Copy copy, int packetId, Copy.State state) {
         copy.packetId = (char) packetId;
         copy.state = state;
-        open();
+        allocate();
         inFlight.put(packetId, copy);
     }
 
@@ -76,12 +76,12 @@ final class SendWindow {
     void schedule(Copy copy) {
         cancel(copy);
         copy.due = true;
-        open().add(copy);
+        allocate().add(copy);
     }
 
     /** Schedules all copies for resending, as MQTT requires when a client reconnects (MQTT 5.0 §4.4). */
     void scheduleAll() {
-        Deque<Copy> all = open();
+        Deque<Copy> all = allocate();
         all.clear();
         all.addAll(inFlight.values());
         all.forEach(copy -> copy.due = true);
@@ -91,7 +91,7 @@ final class SendWindow {
     void cancel(Copy copy) {
         if (copy.due) {
             copy.due = false;
-            open().remove(copy);
+            allocate().remove(copy);
         }
     }
 

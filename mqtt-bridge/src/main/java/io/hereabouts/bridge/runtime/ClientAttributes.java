@@ -34,8 +34,8 @@ public final class ClientAttributes {
     }
 
     /**
-     * Returns how the client was last authenticated; null without a security file. A session from another field
-     * edge also has null until its client connects.
+     * Returns how the client was last authenticated, without the hashes that only a will needs; null without a security
+     * file. A session from another field edge also has null until its client connects.
      */
     public @Nullable StoredAdmission admission() {
         return admission;

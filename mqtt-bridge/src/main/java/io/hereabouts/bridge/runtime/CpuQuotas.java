@@ -88,7 +88,10 @@ public final class CpuQuotas {
             this.owner = owner;
         }
 
-        /** Returns the bucket, which most clients never need, and which would outlive their connections. */
+        /**
+         * Returns the owner's bucket. It is created at its first use, because most clients never need a bucket, and
+         * because a bucket stays in memory after its client has disconnected.
+         */
         private Bucket bucket() {
             if (bucket == null) {
                 bucket = bucketOf(owner);

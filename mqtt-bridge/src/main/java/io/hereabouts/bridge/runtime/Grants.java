@@ -17,7 +17,7 @@ public interface Grants {
     /** Returns whether the client's subscriptions to a neighborhood may follow its moving references. */
     boolean mayFollowReferences(NeighborhoodId neighborhood);
 
-    /** Returns whether the client may receive a message with this topic name through such a subscription. */
+    /** Returns whether the client may read this topic name through a subscription with this selection. */
     boolean mayRead(String topic, Selection selection);
 
     private static Grants always(boolean allowed) {

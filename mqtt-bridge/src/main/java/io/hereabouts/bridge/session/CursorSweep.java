@@ -8,10 +8,10 @@ import java.util.function.ToLongFunction;
 /**
  * Rewrites the cursors of the offline and lagging sessions that have received new copies, at a limited rate.
  *
- * <p>A sweep begins at a position in the deliveries, and writes each cursor that lacks a copy from before that position.
- * The edge's checkpoint then records the position as {@link #listed}, and a restored session reads only the deliveries
- * after it. A session that has received nothing is never visited. No commit waits for a sweep, so a broadcast to a million
- * offline sessions only makes the sweep longer. Confined to the edge loop.
+ * <p>A sweep begins at a position in the deliveries, and writes each cursor that lacks a copy from before that
+ * position. The edge's checkpoint then records the position as {@link #listed}, and a restored session reads only the
+ * deliveries after it. A session that has received nothing is never visited. No commit waits for a sweep, so a
+ * broadcast to a million offline sessions only makes the sweep longer. Confined to the edge loop.
  */
 final class CursorSweep {
 
@@ -21,7 +21,10 @@ final class CursorSweep {
     /** The cost of a cursor that needs no write, which limits how many of them one commit examines. */
     private static final long SKIPPED_BYTES = 4;
 
-    /** The average that one session may write in a round. Sweeps of large cursors are therefore further apart. */
+    /**
+     * The average bytes per round that sweeps may write for one session. Sweeps of large cursors are therefore further
+     * apart.
+     */
     private static final long SESSION_BYTES_PER_ROUND = 20;
 
     private static final long MIN_PAUSE_ROUNDS = 10;

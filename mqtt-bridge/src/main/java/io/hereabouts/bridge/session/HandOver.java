@@ -142,7 +142,7 @@ final class HandOver {
         }
     }
 
-    /** Returns whether the cursor from which a session was recovered still describes it, and nothing is to be deleted. */
+    /** Returns whether the stored cursor still describes a recovered session, and no record has to be deleted. */
     private boolean isStillValid(SessionCursor cursor, OwnClaim own) {
         return own.session != null
                 && !own.session.outbox.hasChanged()
@@ -198,7 +198,7 @@ final class HandOver {
                 return;
             }
             own.apply(Transition.CONFIRM);
-            // One object is enough for the three equal claims.
+            // The stored claim equals these two claims, so they share its instance to save memory.
             own.claim = stored.claim();
             own.written.claim = own.claim;
             acquiring.put(client, monotonic.millis() + RELEASE_TIMEOUT_MILLIS);

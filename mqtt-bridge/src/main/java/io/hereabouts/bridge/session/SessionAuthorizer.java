@@ -47,8 +47,8 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private static final int CHECKS_PER_TICK = 1_000;
 
     /**
-     * The number of reload intervals for which an offline session keeps what is forbidden. An operator who corrects a
-     * mistake in the security file within this time loses no subscriptions and no messages.
+     * The number of reload intervals for which an offline session and its forbidden subscriptions are kept. An operator
+     * who corrects a mistake in the security file within this time loses no subscriptions and no messages.
      */
     private static final int GRACE_RELOADS = 60;
 
@@ -68,7 +68,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     private final Deque<String> restored = new ArrayDeque<>();
 
-    /** The sessions that still have something forbidden, with the time at which it is removed. */
+    /** The clients whose session or subscriptions are forbidden, with the time at which these are removed. */
     private final Deadlines<String> postponed = new Deadlines<>();
 
     /** The rest of the current pass over all sessions. A further reload does not restart the pass, but adds one. */

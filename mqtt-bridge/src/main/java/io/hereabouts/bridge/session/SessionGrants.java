@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The grants of one session under the current security file. A session without an admission has no grants until its
- * client connects. The ACL is cached from the first message that is sent, so an offline session gets a new instance.
- * Confined to the edge loop.
+ * client connects. The ACL is cached when the first message is sent. A session that goes offline gets a new instance,
+ * which frees that cache. Confined to the edge loop.
  */
 final class SessionGrants implements Grants {
 

@@ -25,7 +25,7 @@ final class Shedding {
 
     private static final int MIN_PER_TICK = 20;
 
-    /** Leaves half of the 60 s that a process has to stop for storing the sessions. */
+    /** Together with {@link #NOTICE}, this is half of the 60 s in which an edge must stop and store its sessions. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(27);
 
     private Shedding() {}
@@ -36,15 +36,15 @@ final class Shedding {
      * @param canMove tests on the edge loop whether another edge can take clients; if not, this method returns
      */
     static void run(EdgeLoop loop, SessionCoordinator coordinator, BooleanSupplier canMove) {
-        BooleanSupplier isPointless = () -> !canMove.getAsBoolean();
-        if (loop.submit(coordinator::connections).join().size() <= FEW_CLIENTS || loop.await(isPointless, NOTICE)) {
+        BooleanSupplier cannotMove = () -> !canMove.getAsBoolean();
+        if (loop.submit(coordinator::connections).join().size() <= FEW_CLIENTS || loop.await(cannotMove, NOTICE)) {
             return;
         }
         loop.execute(coordinator::refuseNewConnections);
         List<ClientConnection> rest = loop.submit(coordinator::connections).join();
         LOG.info("Disconnecting {} clients gradually, within {} s", rest.size(), MAX_DURATION.toSeconds());
         long deadline = MONOTONIC.millis() + MAX_DURATION.toMillis();
-        while (rest.size() > FEW_CLIENTS && !loop.await(isPointless, EdgeLoop.TICK)) {
+        while (rest.size() > FEW_CLIENTS && !loop.await(cannotMove, EdgeLoop.TICK)) {
             long ticksLeft = Math.max(1, (deadline - MONOTONIC.millis()) / EdgeLoop.TICK.toMillis());
             List<ClientConnection> batch = rest.subList(0, (int) Math.max(MIN_PER_TICK, rest.size() / ticksLeft));
             loop.execute(() -> batch.forEach(ClientConnection::drain));

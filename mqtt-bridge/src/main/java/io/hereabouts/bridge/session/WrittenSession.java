@@ -23,8 +23,8 @@ final class WrittenSession {
          */
         CURRENT_QUEUE,
         /**
-         * The session is offline or lagging, so the listed copies stay valid. The position of the {@link CursorSweep} in
-         * a later checkpoint replaces the cursor's offset.
+         * The session is offline or lagging, so the listed copies stay valid. The position of the {@link CursorSweep}
+         * in a later checkpoint replaces the cursor's offset.
          */
         LISTED_QUEUE,
 

@@ -18,7 +18,7 @@ final class InterestBatches {
     /** The request id of a withdrawal, which gets no answer. */
     static final long NO_REQUEST = 0;
 
-    /** The limit on withdrawals of direct interests in a batch, so that no request waits behind those of a whole fleet. */
+    /** The maximum number of direct interests that one batch withdraws, so that requests never wait for long. */
     static final int MAX_WITHDRAWALS = 2_000;
 
     private record Write(long requestId, Runnable send) {}

@@ -363,7 +363,7 @@ public final class SubscriptionTable {
         memory.add(userOf.apply(subscription.client()), sign * (subscription.bytes() + ENTRY_BYTES));
     }
 
-    /** Visits the subscriptions that have a constraint. Plain subscriptions cost no time. */
+    /** Visits the subscriptions that have a constraint. The time does not depend on the plain subscriptions. */
     public void forEachConstrained(Consumer<Subscription> each) {
         constrained.values().forEach(byName -> byName.values()
                 .forEach(key -> each.accept(Objects.requireNonNull(get(key)))));

@@ -139,7 +139,7 @@ final class Devices implements AutoCloseable {
         });
     }
 
-    /** Publishes three commands for each device, in three passes, so that they are not neighbors in Kafka. */
+    /** Publishes three commands for each device, in three passes, so that they are not adjacent in Kafka. */
     void queueCommands(List<Integer> devices) throws MeasurementException, InterruptedException {
         for (int pass = 1; pass <= COMMANDS_PER_WAKE; pass++) {
             run(
@@ -183,7 +183,7 @@ final class Devices implements AutoCloseable {
         for (int n = 0; n < perSecond * seconds; n++) {
             long due = begin + TimeUnit.SECONDS.toNanos(n) / perSecond;
             while (due - System.nanoTime() > 0) {
-                // Waking for each message would cost more CPU time than sending it.
+                // Waking this thread for each message would cost more CPU time than sending it.
                 TimeUnit.MILLISECONDS.sleep(1);
             }
             int device = random.nextInt(connected.size());

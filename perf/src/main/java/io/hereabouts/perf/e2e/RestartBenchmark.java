@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "restart",
         description = {
             "Measures the heap and the restart of 'up' with offline sessions.",
-            "Each session has a password and a subscription. The baseline of the restart after a kill is the first start."
+            "Each session has a password and a subscription. A restart after a kill is compared with the first start."
         },
         footer = "hereabouts perf e2e restart --sessions 20000")
 final class RestartBenchmark extends Benchmark {

@@ -103,7 +103,7 @@ public final class Acl {
         return subscribeGrants(topicFilter, /* geofence= */ false).anyMatch(grant -> grant.covers(selection));
     }
 
-    /** Returns whether the client may receive a message with this topic name through such a subscription. */
+    /** Returns whether the client may read this topic name through a subscription with this selection. */
     public boolean mayRead(String topic, Selection selection) {
         for (Subscribe grant : subscribing) {
             for (TopicFilter granted : grant.topics()) {

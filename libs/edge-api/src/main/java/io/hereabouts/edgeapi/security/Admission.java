@@ -47,7 +47,10 @@ public record Admission(Identity identity, Proof proof, Set<String> roles, Optio
         return identity.user();
     }
 
-    /** Returns the part of a record that a session needs. Only a will needs the two hashes, which take 200 bytes. */
+    /**
+     * Returns a stored admission without its fingerprint and its ACL digest. These two hashes take 200 bytes, and are
+     * needed only to authorize a will.
+     */
     public static StoredAdmission withoutHashes(StoredAdmission full) {
         return new StoredAdmission(full.getUser(), full.getMethod(), "", List.copyOf(full.getRoles()), "");
     }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Decides whether and on which thread the credentials of an MQTT or HTTP login are checked. Slow hashes and tokens each
  * have a thread pool. All other credentials are checked on the calling thread, so they never wait in a queue.
  *
- * <p>Many clients can share an IP address. An address with too many failed logins is therefore refused only for the user
- * names that have recently failed from that address. Repeating a wrong password counts only once, because a
+ * <p>Many clients can share an IP address. An address with too many failed logins is therefore refused only for the
+ * user names that have recently failed from that address. Repeating a wrong password counts only once, because a
  * misconfigured device is not guessing. Thread-safe.
  */
 final class LoginChecks implements AutoCloseable {
@@ -99,7 +99,7 @@ final class LoginChecks implements AutoCloseable {
 
     private CompletableFuture<AuthenticationResult> submit(AuthenticationExecutor executor, Login login) {
         var result = new CompletableFuture<AuthenticationResult>();
-        boolean isLowPriority = hasNetworkFailed(login) || hasUserFailed(login);
+        boolean isLowPriority = isNetworkOverLimit(login) || hasUserFailedRecently(login);
         // The rate limit is tested again, because other guesses may have failed while this login was in the queue.
         Runnable check = () -> result.complete(
                 isRateLimited(login)
@@ -132,14 +132,14 @@ final class LoginChecks implements AutoCloseable {
     }
 
     private boolean isRateLimited(Login login) {
-        return login.mayBeGuess() && hasNetworkFailed(login) && hasUserFailed(login);
+        return login.mayBeGuess() && isNetworkOverLimit(login) && hasUserFailedRecently(login);
     }
 
-    private boolean hasNetworkFailed(Login login) {
+    private boolean isNetworkOverLimit(Login login) {
         return failuresByNetwork.isLimited(login.network(), monotonic.millis());
     }
 
-    private boolean hasUserFailed(Login login) {
+    private boolean hasUserFailedRecently(Login login) {
         return failuresByUser.isLimited(login.userAtNetwork(), monotonic.millis());
     }
 

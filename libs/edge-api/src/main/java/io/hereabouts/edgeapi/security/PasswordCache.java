@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /**
  * Remembers salted digests of right and wrong passwords, so that a slow hash is computed only once for each. Every key
- * includes the hash from the file, so no entry applies after a password has been changed or revoked. Thread-safe.
+ * depends on the hash from the file, so no entry applies after a password has been changed or revoked. Thread-safe.
  */
 final class PasswordCache {
 

@@ -20,7 +20,8 @@ import org.slf4j.event.Level;
 
 /**
  * Reads the section {@code password-files} of the security file. A password file can have a million lines, so it is
- * read again only when its attributes have changed, even if it is invalid. Only one thread at a time may use this class.
+ * read again only when its attributes have changed, even if it is invalid. Only one thread at a time may use this
+ * class.
  */
 final class PasswordFiles {
 
@@ -35,8 +36,8 @@ final class PasswordFiles {
     /**
      * A version of a password file.
      *
-     * @param users the users who may keep their sessions. These are the users of {@code passwords}, unless the file has no
-     *     bytes. A failed export leaves such a file, so it revokes all passwords but keeps the previous users.
+     * @param users the users who may keep their sessions. These are the users of {@code passwords}, unless the file has
+     *     no bytes. A failed export leaves such a file, so it revokes all passwords but keeps the previous users.
      * @param problem why this version is invalid
      */
     record Version(
@@ -87,7 +88,10 @@ final class PasswordFiles {
         return entries;
     }
 
-    /** A user may be listed only once, because revoking one of two passwords would leave the other valid. */
+    /**
+     * Describes the first user who is also listed elsewhere. That is an error, because revoking one of two passwords
+     * would leave the other valid.
+     */
     private static Optional<String> findDuplicate(PasswordTable table, Set<String> users, List<Entry> others) {
         return Stream.concat(users.stream(), others.stream().flatMap(other -> other.version()
                         .passwords()
@@ -120,7 +124,9 @@ final class PasswordFiles {
         return version;
     }
 
-    /** Reads a file, and refuses it if another program is still writing it, because missing users lose their sessions. */
+    /**
+     * Reads a file, and refuses it if another program is still writing it, because missing users lose their sessions.
+     */
     private static PasswordTable readComplete(Path path, Map<String, Object> before) throws IOException {
         long neededHeap = Files.size(path) * HEAP_PER_FILE_BYTE;
         if (neededHeap > Runtime.getRuntime().maxMemory()) {

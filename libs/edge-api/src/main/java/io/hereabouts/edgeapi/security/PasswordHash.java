@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 
 /**
  * The hash of a password in its usual text form: bcrypt ({@code $2a$}, {@code $2b$}, {@code $2y$}), Argon2id
- * ({@code $argon2id$v=19$…}), or Mosquitto's salted SHA-512 ({@code $6$}) or PBKDF2 ({@code $7$}). A hash with very high
- * cost parameters is rejected, because checking it would take too long for a login. Immutable.
+ * ({@code $argon2id$v=19$…}), or Mosquitto's salted SHA-512 ({@code $6$}) or PBKDF2 ({@code $7$}). A hash with very
+ * high cost parameters is rejected, because checking it would take too long for a login. Immutable.
  */
 public final class PasswordHash {
 
@@ -165,8 +165,8 @@ public final class PasswordHash {
     }
 
     /**
-     * Hashes a {@linkplain #newSecret generated secret} in Mosquitto's format {@code $6$}. This hash is fast, so it does
-     * not protect a password that a person has chosen.
+     * Hashes a {@linkplain #newSecret generated secret} in Mosquitto's format {@code $6$}. This hash is fast, so it
+     * does not protect a password that a person has chosen.
      */
     public static String ofSecret(String secret) {
         byte[] salt = randomBytes(SECRET_SALT_BYTES);

@@ -27,7 +27,7 @@ public final class DirectInterests {
     /** The topic trees by the handle of their region or of {@code *}. No tree is empty. */
     private final Map<Long, TopicTree<List<EdgeId>>> trees = new ConcurrentHashMap<>();
 
-    /** For each edge, the list of only that edge. Most topic filters have one edge, and share its list to save memory. */
+    /** A list of one element for each edge. Topic filters with only that edge share the list, to save memory. */
     private final Map<EdgeId, List<EdgeId>> singletons = new HashMap<>();
 
     /** The lock for the content of the trees. A lookup in a region without a tree, the usual case, takes no lock. */

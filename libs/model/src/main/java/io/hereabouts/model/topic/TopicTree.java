@@ -144,7 +144,7 @@ public final class TopicTree<V> {
         }
     }
 
-    /** Visits the matching filters whose next level is {@code level}. The name's level ends at the index {@code end}. */
+    /** Visits the matching filters whose next level is {@code level}. The name's level ends at {@code end}. */
     private static <V> void follow(Node<V> node, String level, String name, int end, Consumer<V> each) {
         collect(node.children.get(level), name, end + 1, each);
         if (end == name.length()) {
