@@ -41,4 +41,9 @@ public record LogPosition(EdgeId edge, long offset, int leaderEpoch, Watermarks 
                 checkpoint.getReadLeaderEpoch(),
                 Watermarks.of(checkpoint.getReadWatermarks()));
     }
+
+    /** Returns the earlier of two positions in the same log. */
+    public LogPosition atMost(LogPosition limit) {
+        return limit.offset < offset ? limit : this;
+    }
 }

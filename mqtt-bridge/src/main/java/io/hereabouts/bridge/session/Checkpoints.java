@@ -87,6 +87,9 @@ final class Checkpoints {
      * @param stopped whether it is the last checkpoint of this run
      */
     SessionLog.Entry next(boolean stopped) {
+        // After a log truncation, a restored session would otherwise skip the new deliveries at the reused offsets.
+        acknowledged = acknowledged.atMost(deliveries.position());
+        sweep.limitTo(deliveries.position());
         EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()
                 .setRun(run.value())
                 .setCommit(++commit)

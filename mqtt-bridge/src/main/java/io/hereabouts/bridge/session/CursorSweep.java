@@ -81,11 +81,6 @@ final class CursorSweep {
      */
     void endRound(LogPosition position) {
         bytesInRound = 0;
-        if (position.offset() < target.offset()) {
-            // Kafka has truncated the deliveries. The edge has then written all cursors again.
-            target = position;
-            listed = position;
-        }
         if (remaining > 0) {
             return;
         }
@@ -104,6 +99,12 @@ final class CursorSweep {
             bytesInSweep = 0;
             pausedRounds = 0;
         }
+    }
+
+    /** Moves the sweep back to the position if it is beyond it. */
+    void limitTo(LogPosition position) {
+        listed = listed.atMost(position);
+        target = target.atMost(position);
     }
 
     private boolean isPauseOver(LogPosition position) {

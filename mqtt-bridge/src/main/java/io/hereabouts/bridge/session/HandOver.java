@@ -142,11 +142,15 @@ final class HandOver {
         }
     }
 
-    /** Returns whether the stored cursor still describes a recovered session, and no record has to be deleted. */
+    /**
+     * Returns whether the stored cursor still describes a recovered session, and no record has to be deleted. A page
+     * can be newer than the cursor, and then refers to parked messages that the cursor does not keep in Kafka.
+     */
     private boolean isStillValid(SessionCursor cursor, OwnClaim own) {
         return own.session != null
                 && !own.session.outbox.hasChanged()
                 && cursor.getQueue().getFollowsCheckpoint()
+                && cursor.getQueue().getPages() == 0
                 && cursor.getDisconnectedAt() != null
                 && cursor.getExpiryInterval() == own.session.expirySeconds
                 && cursor.getEvents() == null

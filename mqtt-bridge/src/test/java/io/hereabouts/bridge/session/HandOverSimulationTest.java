@@ -428,6 +428,54 @@ class HandOverSimulationTest {
         assertNothingIsLeftBehind();
     }
 
+    @Test
+    void shouldKeepParkedMessagesWhenACrashStoresTheirPageButNotItsCursor() {
+        startParking(1);
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");
+        queueWhileOffline(client, 1_100);
+        SimulatedEdge west = edges.get(1);
+        edges.get(2).dead = true;
+        kafka.fill(edges.get(0).id, 20_000);
+        edges.get(0).drain();
+        runUntil(() -> west.sessions.claims.session("c").isPresent());
+        restart(0);
+        runUntil(() -> kafka.parked == 1_100);
+        edges.get(0).dead = true;
+
+        int before = kafka.sessions.size();
+        runUntil(() -> west.peers().registry().lowestNeeded("east").isEmpty());
+        int page = IntStream.range(before, kafka.sessions.size())
+                .filter(i -> SessionKey.clientOf(kafka.sessions.get(i).key()).equals("c"))
+                .findFirst()
+                .orElseThrow();
+        kafka.sessions.subList(page + 1, kafka.sessions.size()).clear();
+        restart(1);
+        runFor(8_000);
+        settle();
+
+        assertThat(client.received.size()).isEqualTo(1_100);
+    }
+
+    @Test
+    void shouldNotSkipTheOffsetsThatATruncatedLogReusesAfterACrash() {
+        start(1);
+        clients.clear();
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");
+        SimulatedEdge east = edges.get(0);
+        queueWhileOffline(client, 0);
+        int kept = kafka.log("east").records.size();
+        kafka.fill(east.id, 10);
+        runFor(3_000);
+
+        east.truncateDeliveries(kept);
+        runUntil(() -> east.peers().checkpoint("east").orElseThrow().getRead() == kept);
+        east.dead = true;
+        stream("topic", 1);
+        settle();
+
+        assertGotEverythingInOrder(client);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {6, 8})
     void shouldParkABroadcastOnceAndKeepItsAge(int days) {

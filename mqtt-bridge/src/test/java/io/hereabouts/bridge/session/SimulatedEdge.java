@@ -7,6 +7,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.delivery.Gaps;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.delivery.ParkedRecords;
@@ -216,6 +217,13 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             draining = true;
             sessions.coordinator.refuseNewConnections();
         });
+    }
+
+    /** Makes Kafka lose this edge's deliveries from the offset on. The edge notices that at once. */
+    void truncateDeliveries(int offset) {
+        var records = kafka.log(id.value()).records;
+        records.subList(offset, records.size()).clear();
+        Gaps.continueAt(dispatcher, offset);
     }
 
     private void consume() {
