@@ -227,6 +227,11 @@ public final class Interests {
                     : new Request(interest, descriptor);
         }
         Request request = openRequest(interest);
+        if (waiter != null && request != null && !request.interest.equals(interest)) {
+            // A waiter never joins a shared request, where a later renewal of its interest would leave it behind.
+            renew(interest, now);
+            request = openRequest(interest);
+        }
         if (request == null) {
             if (waiter != null) {
                 waiter.active();

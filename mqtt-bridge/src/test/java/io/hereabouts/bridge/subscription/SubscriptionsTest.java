@@ -513,13 +513,12 @@ class SubscriptionsTest {
 
         log.clear();
         endSession("a");
-        begin(plain("new", "b"), 0);
         interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of(0, 10L));
         assertThat(subscriptions.areSettledOrWatch("b", log::add)).isFalse();
         routers.applied(1, 0, 1, 10);
         interests.appliedMoved();
 
-        assertThat(log).containsExactly("withdraw * a", "withdraw * $hereabouts/access/0", "b", "ready new");
+        assertThat(log).containsExactly("withdraw * a", "withdraw * $hereabouts/access/0", "b");
         assertThat(subscriptions.areSettled("b", "b")).isTrue();
         assertThat(subscriptions.areSettled("lost", "lost")).isFalse();
     }
@@ -537,5 +536,18 @@ class SubscriptionsTest {
         interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(subscriptions.areSettled("a", "a")).isFalse();
         assertThat(subscriptions.areSettled("b", "b")).isFalse();
+    }
+
+    @Test
+    void shouldNotGrantASubscriptionWhoseStoredInterestIsWithdrawnWhileItWaits() {
+        inherit("a");
+        subscriptions.restore(plain("old", "a"), 0);
+        begin(plain("c", "a"), 0);
+        interests.renew(plain("c", "a").interest(interests.edge()), 0);
+
+        interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(log).doesNotContain("ready c");
+        interests.resolved(3, 1, ReasonCode.SUCCESS, "", Map.of());
+        assertThat(log).endsWith("ready c");
     }
 }
