@@ -142,6 +142,12 @@ final class ChaosTest {
         }
         fleet.finish(eventTimeout, result);
         crowd.finish(eventTimeout, result);
+        if (!eventTimeout.isZero()) {
+            result.figure(copies(
+                    "parked",
+                    OfflineDevices.countParked(
+                            stack.wiring().kafka(), stack.wiring().topics())));
+        }
         OfflineDevices.finish(stack.addresses().get(0), result);
         report((System.nanoTime() - begin) / 1e9);
     }

@@ -1,19 +1,26 @@
 package io.hereabouts.perf.chaos;
 
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import io.hereabouts.bridge.delivery.ParkedRecords;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Devices that are offline during the whole chaos test, each with a few queued messages of QoS 2. In a run of more than
- * five minutes, the edges park these messages repeatedly. At the end, each device must get them once and in order.
+ * two minutes, the edges park these messages. At the end, each device must get them once and in order.
  */
 final class OfflineDevices {
 
@@ -38,6 +45,20 @@ final class OfflineDevices {
                 MqttClients.await("publish to " + TOPIC, publisher.publishAsync(TOPIC, 2, command));
             }
         }
+    }
+
+    /** Returns the number of parked records in the deliveries of all edges. */
+    static long countParked(KafkaConnection kafka, TopicCatalogue topics) {
+        LongAdder parked = new LongAdder();
+        for (String edge : StoredSessions.read(kafka, topics, client -> false)
+                .checkpoints()
+                .keySet()) {
+            TopicReader.readAll(
+                    kafka,
+                    topics.deliveries(EdgeId.of(edge)),
+                    record -> parked.add(ParkedRecords.isParked(record) ? 1 : 0));
+        }
+        return parked.sum();
     }
 
     /** Resumes all sessions on one edge, and adds the invariant that their queues are complete. */

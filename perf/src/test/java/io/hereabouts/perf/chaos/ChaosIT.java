@@ -68,6 +68,17 @@ class ChaosIT {
         assertThat(result.notes()).anyMatch(note -> note.matches("killed kafka-., the active controller.*"));
     }
 
+    /** An edge parks the messages two minutes after its start, and changes the queues a minute later. */
+    @Test
+    void shouldLoseNothingWhenEdgesAreKilledDuringAndAfterParking() throws Exception {
+        Result result = run(List.of(
+                new Step(1, 125, Fault.EDGE, new Part(Kind.EDGE, 0), 0, 0),
+                new Step(2, 190, Fault.EDGE, new Part(Kind.EDGE, 1), 0, 0)));
+
+        assertNothingLost(result);
+        assertThat(figures(result, "parked").get(0).median()).isPositive();
+    }
+
     @Test
     void shouldLoseNothingWhenTheClockSteps() throws Exception {
         List<Step> schedule = new ArrayList<>();
