@@ -93,13 +93,18 @@ final class PasswordFiles {
      * would leave the other valid.
      */
     private static Optional<String> findDuplicate(PasswordTable table, Set<String> users, List<Entry> others) {
-        return Stream.concat(users.stream(), others.stream().flatMap(other -> other.version()
-                        .passwords()
-                        .users()))
-                .filter(table::has)
+        Optional<String> problem = findDuplicate(table, users.stream(), "'users'");
+        for (Entry other : others) {
+            problem = problem.or(() -> findDuplicate(
+                    table, other.version().passwords().users(), other.path().toString()));
+        }
+        return problem;
+    }
+
+    private static Optional<String> findDuplicate(PasswordTable table, Stream<String> users, String source) {
+        return users.filter(table::has)
                 .findFirst()
-                .map(user ->
-                        "has the user " + Audit.quoted(user) + ", who is also in 'users' or in another password file");
+                .map(user -> "has the user " + Audit.quoted(user) + ", who is also in " + source);
     }
 
     private Version currentVersion(Path path) throws IOException {
@@ -114,7 +119,11 @@ final class PasswordFiles {
             PasswordTable table = readComplete(path, attributes);
             boolean isEmpty = Objects.equals(attributes.get("size"), 0L);
             LOG.atLevel(isEmpty || table.size() < previousUsers.size() ? Level.WARN : Level.INFO)
-                    .log("Password file {} has {} users, previously {}", path, table.size(), previousUsers.size());
+                    .log(
+                            "Checking password file {} with {} users, previously {}",
+                            path,
+                            table.size(),
+                            previousUsers.size());
             version = new Version(attributes, table, isEmpty ? previousUsers : table, Optional.empty());
         } catch (IllegalArgumentException e) {
             version = new Version(

@@ -22,6 +22,8 @@ final class PasswordTable {
 
     static final PasswordTable EMPTY = new PasswordTable(new byte[0][]);
 
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
     private final byte[][] lines;
 
     private PasswordTable(byte[][] lines) {
@@ -36,6 +38,10 @@ final class PasswordTable {
     static PasswordTable read(Path path) throws IOException {
         List<byte[]> lines = new ArrayList<>();
         try (var reader = new BufferedReader(new InputStreamReader(Files.newInputStream(path), UTF_8))) {
+            reader.mark(1);
+            if (reader.read() != BYTE_ORDER_MARK) {
+                reader.reset();
+            }
             int number = 1;
             for (String line = reader.readLine(); line != null; line = reader.readLine(), number++) {
                 if (!line.isBlank() && !line.startsWith("#")) {

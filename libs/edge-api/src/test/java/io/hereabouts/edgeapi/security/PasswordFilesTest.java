@@ -61,7 +61,7 @@ class PasswordFilesTest {
 
     @Test
     void shouldFindExactlyTheListedUsers() throws Exception {
-        var text = new StringBuilder("# comment\n\n käfer : HASH \r\n");
+        var text = new StringBuilder("\uFEFF# comment\n\n käfer : HASH \r\n");
         for (int i = 0; i < 3_000; i += 3) {
             text.append(i).append(":HASH\n");
         }
