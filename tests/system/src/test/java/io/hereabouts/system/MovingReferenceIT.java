@@ -364,14 +364,17 @@ class MovingReferenceIT {
     }
 
     @Test
-    void shouldEndTheSessionsThatFollowAnEntityWhenReadStateIsWithdrawn() throws Exception {
+    void shouldEndTheSubscriptionsThatFollowAnEntityWhenReadStateIsWithdrawn() throws Exception {
         put("bus/5", "null");
         put("gate/5", point(5));
         MqttTestClient unaffected = client("leaver").connect();
         unaffected.subscribe("five", AT_LEAST_ONCE, "neighborhood", gatesNear("gate/5"));
         MqttTestClient offline = client("leaver").startSession(600);
         offline.subscribe("five", AT_LEAST_ONCE, "neighborhood", gatesNear("bus/5"));
+        report("bus/5", 5, Duration.ZERO);
+        awaitDelivery(offline, "five", "gate/5", 5);
         offline.disconnect();
+        publish("five", "gate/5", 5, "queued");
         MqttTestClient connected = client("leaver").connect();
         connected.subscribe("five", AT_LEAST_ONCE, "geofence", "AROUND (bus/5, 500)");
 
@@ -379,7 +382,9 @@ class MovingReferenceIT {
 
         assertThat(connected.awaitDisconnect().getReasonString().orElseThrow().toString())
                 .contains("read-state");
-        assertThat(offline.resumeSession(600)).isFalse();
+        assertThat(offline.resumeSession(600)).isTrue();
+        publish("five", "gate/5", 5, "live");
+        assertNothingReceived(offline, "gate/5");
         assertNothingReceived(unaffected, "gate/5");
     }
 
