@@ -181,6 +181,8 @@ public final class Explanation {
             String client, Optional<Diagnosis> diagnosis, Disclosure disclosure)
             throws InterruptedException, ExecutionException {
         EdgeRegistry edges = edges();
+        // Reading a million sessions takes longer than a lease lasts, so leases are judged as of this moment.
+        long leasesReadAt = clock.millis();
         Session session = diagnosis
                 .flatMap(Explanation::reportedSession)
                 // A field edge has no lease, and its subscriptions are not routed through Kafka.
@@ -226,7 +228,7 @@ public final class Explanation {
             Optional<Step> matches = matches(interest.topicFilter());
             matches.ifPresent(steps::add);
             if (matches.isEmpty() || matches.get().result() == Result.PASSED) {
-                steps.add(lease(interest.edge(), edges));
+                steps.add(lease(interest.edge(), edges, leasesReadAt));
                 steps.add(
                         session.isRegistered().test(interest)
                                 ? routing(true, "the edge has registered its interest in Kafka")
@@ -293,12 +295,12 @@ public final class Explanation {
                                         + TopicMismatch.describe(filter, name)));
     }
 
-    private Step lease(EdgeId edge, EdgeRegistry edges) {
+    private Step lease(EdgeId edge, EdgeRegistry edges, long readAt) {
         Lease lease = edges.lease(edge);
         if (lease == null) {
             return routing(false, "the client's edge " + edge + " is not running; start it");
         }
-        Duration silent = lease.age(clock.millis());
+        Duration silent = lease.age(readAt);
         return silent.compareTo(leaseAge) < 0
                 ? routing(true, "edge " + edge + " sent its last heartbeat " + silent.toSeconds() + " s ago")
                 : routing(
