@@ -85,6 +85,7 @@ nav:
           - guides/alerts.md
           - guides/state.md
           - guides/history.md
+          - guides/time.md
           - guides/rules.md
       - Connect your data:
           - guides/world-model.md

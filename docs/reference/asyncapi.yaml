@@ -273,6 +273,8 @@ components:
             resized. `removed` means that the geofence or its collection is gone, or no longer applies to the entity.
             `stale` means that the position of a moving geofence has become too old.
         replayed: {$ref: '#/components/schemas/Replayed'}
+        late: {$ref: '#/components/schemas/Late'}
+        until: {$ref: '#/components/schemas/Until'}
     SilenceEvent:
       type: object
       required: [event, entity, rule, time, since]
@@ -321,6 +323,8 @@ components:
             and `changed` that the geofence has moved away. `removed` means that the alarm or the geofence is gone, or
             no longer applies to the entity. `stale` means that the position of a moving geofence has become too old.
         replayed: {$ref: '#/components/schemas/Replayed'}
+        late: {$ref: '#/components/schemas/Late'}
+        until: {$ref: '#/components/schemas/Until'}
     RedactedEvent:
       type: object
       required: [event, time]
@@ -370,6 +374,11 @@ components:
       additionalProperties: {type: string}
       description: The properties of the geofence that its collection lists under `properties`.
     Replayed: {type: boolean, const: true, description: Present if a replayed message has caused the event.}
+    Late: {type: boolean, const: true, description: Present if the message has arrived after a newer one.}
+    Until:
+      type: string
+      format: date-time
+      description: In a late event, the time of the entity's next message, which had already arrived.
 
     # The tables in mqtt.md are generated from the schemas that have x-packet.
     ConnectProperties:

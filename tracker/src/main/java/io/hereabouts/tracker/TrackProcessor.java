@@ -292,6 +292,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean isListed = writtenAt != 0 || track.isWorthListing();
         boolean writes = isListed && hasIntervalPassed(writtenAt, now);
+        if (writes) {
+            track.recordOpenVisits();
+        }
         TrackedEntity state = track.toRecord(owner, writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;
@@ -329,7 +332,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private void onDelete(String entity, @Nullable TrackedEntity last) {
         if (last != null && last.getFix() != null) {
             GeofenceVisits visits = GeofenceVisits.live(entity, context().currentSystemTimeMs(), new ArrayList<>());
-            last.getTracks().forEach(track -> visits.exitForgotten(track, last.getFix()));
+            last.getTracks().forEach(track -> visits.exitInHistory(track, last.getFix()));
             writeEvents(entity, visits.events());
         }
         timers.remove(entity);

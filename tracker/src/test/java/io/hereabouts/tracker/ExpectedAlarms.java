@@ -15,6 +15,10 @@ final class ExpectedAlarms {
     private long lastTime;
     private long lastUptime;
     private boolean isFast;
+
+    /** Whether a late message may have shown that the van has been fast for longer. */
+    private boolean mayBeBackdated;
+
     private boolean isBandRaised;
     private long fastSinceTime;
     private long fastSinceUptime;
@@ -44,8 +48,10 @@ final class ExpectedAlarms {
      */
     void onSpeed(int speed, long time, long uptime) {
         if (time < lastTime) {
+            mayBeBackdated |= isFast && speed > 50;
             return;
         }
+        mayBeBackdated &= speed > 50;
         if (speed > 50 && !isFast) {
             fastSinceTime = time;
             fastSinceUptime = uptime;
@@ -69,7 +75,7 @@ final class ExpectedAlarms {
         assertThat(raised.contains("band-" + version)).as("band in %s", state).isEqualTo(isBandRaised);
 
         long reported = (lastTime - fastSinceTime) / 1_000;
-        if (!isFast || reported + uptime - fastSinceUptime < FOR_SECONDS) {
+        if (!isFast || (!mayBeBackdated && reported + uptime - fastSinceUptime < FOR_SECONDS)) {
             assertThat(raised).doesNotContain("long-" + version);
         } else if (reported >= FOR_SECONDS || (haveTimersCaughtUp && reported + uptime - lastUptime >= FOR_SECONDS)) {
             assertThat(raised).contains("long-" + version);

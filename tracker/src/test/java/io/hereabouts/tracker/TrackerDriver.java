@@ -9,6 +9,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -16,6 +17,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -287,6 +289,12 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     public Publication.Builder fix(double lon, double lat) {
         return message("fleet/gps", "{}").setLocation(new LonLat(lon, lat, 0f, false, null));
+    }
+
+    /** Gives a publication the time of its device, in milliseconds since 1970. */
+    public static Publication.Builder dated(Publication.Builder publication, long time) {
+        return publication.setUserProperties(
+                List.of(new UserProperty(UserPropertyNames.DEFAULT.eventTime(), Timestamps.format(time))));
     }
 
     /** Returns a fix that a replay has written to Kafka, with its event time in milliseconds since 1970. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -165,6 +166,80 @@ class TrackerSimulationTest {
                         "replayed cleared");
     }
 
+    /**
+     * Sends each trip twice. The second van buffers whole stretches, repeats fixes, reports stray positions and wrong
+     * times, and has a second sensor.
+     */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldReportTheSameEventsForADisturbedVanAsForAnUndisturbedVan(long seed) throws Exception {
+        System.out.println("TrackerSimulationTest: seed " + seed);
+        random.setSeed(seed);
+        tracker.useRules(
+                """
+                collections: {a: {geofences: {stages: [{categories: [site]}]}, distance: 100, hysteresis: 0, max-speed: 150}}
+                alarms: {fast: {topic: 'fleet/#', raise: 'payload.speed > 50'}}
+                """);
+        for (int site = 0; site < 6; site++) {
+            tracker.addSite("site/" + site, "POINT (" + somewhere() / METERS_PER_DEGREE + " 0)");
+        }
+        List<Publication> events = new ArrayList<>();
+        List<Position> sent = new ArrayList<>();
+        List<Position> buffer = new ArrayList<>();
+        for (int step = 0; step < 600; step++) {
+            pass(30 + random.nextInt(30));
+            Position position = new Position(somewhere(), tracker.now(), "fleet/gps", random.nextInt(100));
+            tracker.publish("clean", publicationOf(position));
+            // In each cycle of 30 steps, the van is offline for 10 steps, and sends its buffer up to 5 steps later.
+            int phase = step % 30;
+            List<Position> due = new ArrayList<>();
+            (phase >= 10 && phase < 20 ? buffer : due).add(position);
+            if (phase == 25 || (phase >= 20 && random.nextInt(3) == 0)) {
+                if (random.nextBoolean()) {
+                    Collections.reverse(buffer);
+                }
+                due.addAll(buffer);
+                buffer.clear();
+            }
+            sent.addAll(due);
+            if (random.nextInt(5) == 0 && !sent.isEmpty()) {
+                due.add(sent.get(Math.max(0, sent.size() - 1 - random.nextInt(20))));
+            }
+            due.forEach(each -> tracker.publish("disturbed", publicationOf(each)));
+            events.addAll(tracker.events());
+            disturb(phase, position);
+        }
+        pass(60);
+        events.addAll(tracker.events());
+
+        Map<String, Map<String, Integer>> counts = new HashMap<>();
+        for (Publication publication : events) {
+            JsonNode event = payload(publication);
+            counts.computeIfAbsent(event.get("entity").asText(), van -> new TreeMap<>())
+                    .merge(publication.getTopic(), 1, Integer::sum);
+        }
+        assertThat(counts.get("disturbed")).hasSize(14).isEqualTo(counts.get("clean"));
+        Map<String, EntityState> states = tracker.states();
+        assertThat(states.get("disturbed").getGeofences())
+                .containsExactlyInAnyOrderElementsOf(states.get("clean").getGeofences());
+    }
+
+    /** Publishes a message after a position that must cause no event, or lets the tracker fail over. */
+    private void disturb(int phase, Position last) throws Exception {
+        if (phase == 3) {
+            pass(1);
+            tracker.publish("disturbed", publicationOf(new Position(50_000, tracker.now(), last.topic, last.speed)));
+        } else if (phase == 5) {
+            long wrongTime = random.nextBoolean() ? 0 : tracker.now() + 280_000;
+            tracker.publish("disturbed", publicationOf(new Position(last.meters, wrongTime, last.topic, last.speed)));
+        } else if (phase == 7) {
+            tracker.publish("disturbed", tracker.message("fleet/trailer", "{\"speed\":0}"));
+        } else if (random.nextInt(100) == 0) {
+            tracker.readStateRecords();
+            tracker.failOver();
+        }
+    }
+
     private void act(Van van) throws Exception {
         int action = random.nextInt(100);
         if (action < 40) {
@@ -203,24 +278,25 @@ class TrackerSimulationTest {
     private void publishLive(Van van) {
         String topic = random.nextInt(5) == 0 ? "other/gps" : "fleet/gps";
         long time = tracker.now() - (random.nextInt(4) == 0 ? random.nextLong(DAY / (1 + random.nextInt(500))) : 0);
-        Position position = van.live != null && random.nextInt(8) == 0
+        boolean isDuplicate = van.live != null && random.nextInt(8) == 0;
+        Position position = isDuplicate && van.live != null
                 ? van.live
                 : new Position(somewhere(), time, topic, random.nextInt(6) == 0 ? NO_SPEED : random.nextInt(100));
-        tracker.publish(
-                van.id,
-                tracker.fix(position.meters / METERS_PER_DEGREE, 0)
-                        .setTopic(position.topic)
-                        .setPayload(position.payload())
-                        .setEventTime(position.time));
+        tracker.publish(van.id, publicationOf(position));
         if (van.live == null || position.time >= van.live.time) {
             van.live = position;
         }
         if (position.topic.startsWith("fleet/")) {
             van.heardAt = uptimeSeconds;
-            if (position.speed != NO_SPEED) {
+            if (position.speed != NO_SPEED && !isDuplicate) {
                 van.alarms.onSpeed(position.speed, position.time, uptimeSeconds);
             }
         }
+    }
+
+    private Publication.Builder publicationOf(Position position) {
+        Publication.Builder fix = tracker.fix(position.meters / METERS_PER_DEGREE, 0);
+        return TrackerDriver.dated(fix.setTopic(position.topic).setPayload(position.payload()), position.time);
     }
 
     private void changeMeter() throws Exception {
@@ -334,8 +410,9 @@ class TrackerSimulationTest {
                     event.get("entity").asText(),
                     event.path(event.has("rule") ? "rule" : "collection").asText(),
                     event.path("geofence").asText());
-            boolean isInOrder =
-                    switch (name) {
+            // Late events are about the past, so they do not alternate with the events about the present.
+            boolean isInOrder = event.has("late")
+                    || switch (name) {
                         case "enter", "silent" -> openVisits.add(visit);
                         case "exit", "resumed" -> openVisits.remove(visit);
                         case "raised", "cleared" -> isAlarmInOrder(event, visit.subList(1, 4));

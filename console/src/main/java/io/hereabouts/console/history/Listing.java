@@ -9,7 +9,7 @@ public enum Listing {
     VISITS("visits", "entity,geofence,geofenceName,collection,entered,left,seconds,replayed"),
     ENTITIES("entities", "entity,first,last,fixes"),
     SERIES("series", "time,count,mean,min,max"),
-    EVENTS("events", "time,event,rule,entity,geofence,geofenceName,since,distance,reason,replayed,payload,id");
+    EVENTS("events", "time,event,rule,entity,geofence,geofenceName,since,distance,reason,replayed,late,payload,id");
 
     private final String member;
     private final String columns;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.console.state.PayloadJson;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -130,8 +130,8 @@ final class LiveBuffer {
      */
     private OptionalLong advance(Key key, long eventTime, Instant arrival) {
         long last = times.getOrDefault(key, 0L);
-        // Every message is ordered like a replayed one, so that old data never replaces newer data on the map.
-        long time = FixOrder.timeOf(eventTime, arrival.toEpochMilli(), /* isLive= */ false, last);
+        // A jump back does not count as a reset clock, so that replayed data never replaces newer data on the map.
+        long time = MessageTime.isPlausible(eventTime, arrival.toEpochMilli()) ? eventTime : arrival.toEpochMilli();
         if (time < last) {
             return OptionalLong.empty();
         }

@@ -2,12 +2,12 @@ package io.hereabouts.console.live;
 
 import io.hereabouts.console.http.Logins;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.map.MarkerPoint;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.WorldUnavailableException;

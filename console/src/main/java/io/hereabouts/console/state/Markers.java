@@ -1,7 +1,7 @@
 package io.hereabouts.console.state;
 
 import io.hereabouts.console.map.BoundingBox;
-import io.hereabouts.console.map.MarkerPoint;
+import io.hereabouts.model.geometry.MarkerPoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

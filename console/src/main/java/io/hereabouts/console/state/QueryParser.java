@@ -138,7 +138,7 @@ public final class QueryParser {
     }
 
     private Selection.Filter filter(String expression) {
-        ContentFilter filter = ContentFilter.compile(expression);
+        ContentFilter filter = ContentFilter.ofState(expression);
         if (filter.readsProperties()) {
             caller.require(Permission.READ_WORLD);
         }

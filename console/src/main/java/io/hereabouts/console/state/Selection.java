@@ -5,12 +5,12 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.avro.StatePayload;
-import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -75,11 +75,9 @@ record Selection(
 
         boolean passes(StateRow entity) {
             PhysicalEntity physical = entity.physical();
-            List<UserProperty> properties = physical == null || !seesProperties
-                    ? List.of()
-                    : physical.properties().values().entrySet().stream()
-                            .map(each -> new UserProperty(each.getKey(), each.getValue()))
-                            .toList();
+            Map<String, String> properties = physical == null || !seesProperties
+                    ? Map.of()
+                    : physical.properties().values();
             List<StatePayload> payloads = entity.payloads()
                     .read()
                     .filter(all -> !all.isEmpty())

@@ -14,8 +14,7 @@ sealed interface Change {
     /**
      * A publication to store.
      *
-     * @param hash distinguishes the publications of an entity that have the same time
-     * @param existsSince a time before which no duplicate of the publication can have arrived
+     * @param hash the {@linkplain io.hereabouts.schemas.mqtt.Reading#identity identity} of the reading
      * @param json the payload if it is JSON
      * @param rawPayload any other payload
      */
@@ -27,7 +26,6 @@ sealed interface Change {
             long hash,
             long offset,
             Instant arrived,
-            Instant existsSince,
             @Nullable Location location,
             String topic,
             @Nullable String json,
@@ -65,9 +63,16 @@ sealed interface Change {
      * An event of the tracker to store, which may also begin or end a visit.
      *
      * @param hash distinguishes the events of an entity that have the same time
+     * @param until the time of the message after the gap in which a late event has happened; null for other events
      * @param json the event as subscribers have received it; null if the event only begins or ends a visit
      */
-    record Event(RecordedEvent details, long hash, Instant arrived, @Nullable Location location, @Nullable String json)
+    record Event(
+            RecordedEvent details,
+            long hash,
+            Instant arrived,
+            @Nullable Instant until,
+            @Nullable Location location,
+            @Nullable String json)
             implements Change {}
 
     /**

@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.model.text.Timestamps;
@@ -19,8 +17,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
-import io.hereabouts.schemas.mqtt.EventTimeProperty;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -31,7 +28,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -96,35 +92,17 @@ final class Changes {
         if (publication.getGeofence() != null) {
             return null;
         }
-        boolean isReplayed = ReplayedProperty.isIn(publication, names);
-        long time = EventTimeProperty.timeOf(publication, names);
-        if (!isReplayed && FixOrder.isAhead(time, record.timestamp())) {
-            time = Math.min(publication.getEventTime(), record.timestamp());
-        }
-        String entity = entityOf(record);
+        Reading reading = Reading.of(publication, names, record.timestamp());
         byte[] payload = payloadOf(publication);
         String json = JsonPayloads.textOf(payload);
-        Hasher identity = Hashing.farmHashFingerprint64().newHasher(128).putLong(time);
-        if (isReplayed && !publication.getEdge().isEmpty()) {
-            // An edge gives a new publication id to each message, even if the same file is replayed again.
-            identity.putString(entity + '\0' + publication.getTopic() + '\0', UTF_8)
-                    .putBytes(payload);
-            Optional.ofNullable(locationOf(publication))
-                    .ifPresent(at -> identity.putDouble(at.lon()).putDouble(at.lat()));
-        } else {
-            identity.putString(publication.getPublicationId(), UTF_8);
-        }
         Instant arrived = Instant.ofEpochMilli(record.timestamp());
         return new Change.Message(
-                Segment.Key.of(rules, arrived, isReplayed),
-                entity,
-                timeOf(Timestamps.inRange(time)),
-                identity.hash().asLong(),
+                Segment.Key.of(rules, arrived, !reading.isLive()),
+                entityOf(record),
+                timeOf(Timestamps.inRange(reading.time())),
+                reading.identity(),
                 record.offset(),
                 arrived,
-                isReplayed || publication.getEdge().isEmpty()
-                        ? Instant.MIN
-                        : Instant.ofEpochMilli(publication.getEventTime() - FixOrder.MAX_AHEAD),
                 // The location of a will can be as old as its connection, so it is not part of the track.
                 WillHeader.isIn(record.headers()) ? null : locationOf(publication),
                 publication.getTopic(),
@@ -145,10 +123,9 @@ final class Changes {
                 entityOf(record),
                 members.path("geofence").textValue(),
                 timeOf(Timestamps.parse(members.path("time").asText())),
-                members.has("since")
-                        ? timeOf(Timestamps.parse(members.path("since").asText()))
-                        : null,
+                optionalTime(members, "since"),
                 members.path("replayed").asBoolean(),
+                members.path("late").asBoolean(),
                 members.path("distance").isNumber() ? members.path("distance").doubleValue() : null,
                 members.path("reason").textValue(),
                 members.has("payload") ? Excerpt.of(members.path("payload").toString(), EXCERPT_LENGTH) : null);
@@ -164,8 +141,13 @@ final class Changes {
                 event,
                 Hashing.farmHashFingerprint64().hashString(identity, UTF_8).asLong(),
                 Instant.ofEpochMilli(record.timestamp()),
+                optionalTime(members, "until"),
                 locationOf(publication),
                 TrackerTopics.isEvent(publication.getTopic()) ? json : null);
+    }
+
+    private static @Nullable Instant optionalTime(ObjectNode members, String name) throws UndecodableException {
+        return members.has(name) ? timeOf(Timestamps.parse(members.path(name).asText())) : null;
     }
 
     private static Change erasure(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)

@@ -83,7 +83,8 @@ record EventSearch(Sql sql, EventSelection events) {
 
     private Select select(@Nullable Cursor after) {
         Select query = new Select(
-                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt",
+                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt,"
+                        + " late",
                 "events");
         if (after != null) {
             query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
@@ -109,6 +110,7 @@ record EventSearch(Sql sql, EventSelection events) {
                 sql.time(row, 1),
                 sql.optionalTime(row, 8),
                 row.getBoolean(9),
+                row.getBoolean(13),
                 (Double) row.getObject(10),
                 row.getString(11),
                 row.getString(12));

@@ -1,7 +1,6 @@
 package io.hereabouts.history;
 
 import io.hereabouts.history.Change.Event;
-import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -9,41 +8,25 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the tables {@code events} and {@code visits}. Stateless. */
+/** Writes the table {@code events}, and deletes expired events and visits. Stateless. */
 final class EventTables {
 
     /** The number of expired rows that one transaction deletes. The recorder may have to wait for that transaction. */
     private static final int ROWS_PER_DELETE = 5_000;
 
-    private static final String ENTER = "enter";
-    private static final String EXIT = "exit";
-
     private EventTables() {}
 
-    /** Stores events, which must be in order for each entity. An exit alone is enough to store its visit. */
+    /** Stores events, which must be in order for each entity. */
     static void insert(Sql sql, List<Event> events) throws SQLException {
         sql.batch(
                 """
                 INSERT INTO events (entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,
-                    distance, reason, replayed, arrived, excerpt, payload)
-                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                    distance, reason, replayed, late, arrived, excerpt, payload)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""",
                 events.stream().filter(event -> event.json() != null).toList(),
                 EventTables::eventRow);
-        sql.batch(
-                """
-                INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
-                VALUES (?, ?, ?, ?, ?, ?, ?)
-                ON CONFLICT (entity, entered, geofence, collection, replayed)
-                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived, entered = CASE
-                    WHEN NOT ? THEN visits.entered
-                    WHEN visits.arrived < excluded.exited THEN visits.arrived
-                    ELSE excluded.exited END""",
-                events.stream()
-                        .filter(event ->
-                                List.of(ENTER, EXIT).contains(event.details().event()))
-                        .toList(),
-                EventTables::visitRow);
+        VisitTable.apply(sql, events);
         SizeLimit.countEvents(sql, events);
     }
 
@@ -64,27 +47,10 @@ final class EventTables {
                 event.distance(),
                 event.reason(),
                 event.replayed(),
+                event.late(),
                 change.arrived(),
                 event.payload(),
                 change.json());
-    }
-
-    private static List<?> visitRow(Event change) {
-        RecordedEvent event = change.details();
-        Instant exited = event.event().equals(EXIT) ? event.time() : null;
-        // If the device has set its clock during the visit, the arrival of the enter event is the better start.
-        boolean hasClockJumped = !event.replayed()
-                && event.since() != null
-                && event.since().plusMillis(FixOrder.MAX_JUMP).isBefore(event.time());
-        return Arrays.<@Nullable Object>asList(
-                event.entity(),
-                event.since(),
-                event.geofence(),
-                event.rule(),
-                event.replayed(),
-                exited,
-                change.arrived(),
-                hasClockJumped);
     }
 
     /**

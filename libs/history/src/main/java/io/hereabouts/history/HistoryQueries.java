@@ -38,7 +38,7 @@ public final class HistoryQueries {
     /**
      * A stay of an entity in a geofence of a collection.
      *
-     * @param left null while the entity is inside, and if its replay has ended inside
+     * @param left null while the entity is inside. If a replay ends inside, the visit lasts until its last fix.
      */
     public record Visit(
             Cursor cursor,
@@ -204,7 +204,7 @@ public final class HistoryQueries {
         });
     }
 
-    /** Returns visits, the oldest first. A replayed visit without an exit overlaps only the time at which it began. */
+    /** Returns visits, the oldest first. */
     public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
         Instant from = visits.range().from();
         Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 
-/** Writes the {@link Segment}s. Each publication is in exactly one segment, that of its latest arrival. Stateless. */
+/**
+ * Writes the {@link Segment}s. Each reading is in exactly one segment, that of its latest arrival. A replay does not
+ * replace a reading that has arrived live. Stateless.
+ */
 final class MessageTables {
 
     private MessageTables() {}
@@ -56,15 +59,18 @@ final class MessageTables {
         Instant last = Instant.ofEpochMilli(rows.times.getMax());
         Instant arrived = Instant.ofEpochMilli(rows.lastArrived);
         long id = findOrCreate(sql, rows.key, messages.get(0));
+        sql.dialect().load(sql, Segment.table(id), messages);
         for (Segment other : Segment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
             if (other.id() != id) {
-                delete(
-                        sql,
-                        other.table(),
-                        messages.stream().filter(other::mayContain).toList());
+                List<Message> candidates =
+                        messages.stream().filter(other::mayContain).toList();
+                if (rows.key.replayed() && !other.replayed()) {
+                    deleteIfIn(sql, Segment.table(id), other.table(), candidates);
+                } else {
+                    delete(sql, other.table(), candidates);
+                }
             }
         }
-        sql.dialect().load(sql, Segment.table(id), messages);
         long bytes = messages.stream().mapToLong(SizeLimit::bytesOf).sum();
         // These statements come last, because they lock the segment's row against the other recorders.
         sql.update("UPDATE segments SET bytes = bytes + ? WHERE id = ?", bytes, id);
@@ -98,6 +104,15 @@ final class MessageTables {
     /** Deletes the duplicates of these messages from a segment. */
     static void delete(Sql sql, String table, List<Message> messages) throws SQLException {
         sql.batch("DELETE FROM " + table + " WHERE entity = ? AND time = ? AND hash = ?", messages, Message::key);
+    }
+
+    /** Deletes those of the messages from a segment that another segment has too. */
+    private static void deleteIfIn(Sql sql, String table, String other, List<Message> messages) throws SQLException {
+        sql.batch(
+                "DELETE FROM " + table + " WHERE (entity, time, hash) IN (SELECT entity, time, hash FROM " + other
+                        + " WHERE entity = ? AND time = ? AND hash = ?)",
+                messages,
+                Message::key);
     }
 
     /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */

@@ -75,10 +75,8 @@ record Segment(long id, List<TopicFilter> filters, boolean replayed, Instant fir
 
     /** Returns false if this segment certainly has no duplicate of the message. */
     boolean mayContain(Change.Message message) {
-        return replayed == message.segment().replayed()
-                && !message.time().isBefore(first)
+        return !message.time().isBefore(first)
                 && !message.time().isAfter(last)
-                && !message.existsSince().isAfter(lastArrived)
                 && filters.get(0).matches(message.topic());
     }
 }

@@ -247,10 +247,100 @@ abstract class HistoryContract {
     void shouldStoreAReplayOverMqttOnceButKeepEqualLiveMessages() throws Exception {
         Partition log = new Partition();
         for (int day = 0; day < 2; day++) {
-            log.add(day(day), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), "edge"));
+            log.add(day(day), VAN, replayed(Publications.dated("fleet/7", LONG_AGO, 1, "1"), "edge"));
             log.add(day(day), VAN, fix("fleet/7", NOON, 1, "2")).recordWith(FLEET);
         }
         assertThat(payloads(VAN)).containsExactly("1", "2", "2");
+    }
+
+    @Test
+    void shouldStoreAReadingOnceHoweverOftenAndLateItIsRepeated() throws Exception {
+        Instant later = NOON.plusSeconds(10);
+        new Partition()
+                .add(later, VAN, Publications.dated("fleet/7", NOON, 1, "90"))
+                .add(later, VAN, Publications.dated("fleet/7", NOON, 1, "90"))
+                .add(later, VAN, Publications.dated("fleet/7", later, 1, "0"))
+                .add(later, VAN, Publications.dated("fleet/7", later, 1, "1"))
+                .add(day(2), VAN, Publications.dated("fleet/7", NOON, 1, "90"))
+                .recordWith(FLEET);
+
+        assertThat(payloads(VAN)).containsExactly("90", "0", "1");
+    }
+
+    @Test
+    void shouldStoreEqualReadingsOfADeviceWithoutAClockAtTheirArrivals() throws Exception {
+        Partition log = new Partition();
+        for (Instant arrival : List.of(NOON, NOON.plusSeconds(10))) {
+            Publication reading = Publications.dated("fleet/7", Instant.EPOCH, 1, "90");
+            reading.put("eventTime", arrival.toEpochMilli());
+            log.add(arrival, VAN, reading);
+        }
+        log.recordWith(FLEET);
+
+        assertThat(track(VAN, TimeRange.ALL, 9)).map(TrackPoint::time).containsExactly(NOON, NOON.plusSeconds(10));
+    }
+
+    @Test
+    void shouldAddOnlyTheMissingReadingsOfAReplayedLog() throws Exception {
+        Partition log =
+                new Partition().add(NOON, VAN, Publications.dated("fleet/7", NOON, 1, "{\"a\": 1.0, \"b\": 2}"));
+        log.recordWith(FLEET);
+
+        log.add(day(1), VAN, replayed(fix("fleet/7", NOON, 1, "{\"b\":2,\"a\":1}"), ""))
+                .add(day(1), VAN, replayed(fix("fleet/7", NOON.plusSeconds(1), 1, "{}"), ""))
+                .recordWith(FLEET);
+
+        assertThat(track(VAN, TimeRange.ALL, 9)).map(TrackPoint::replayed).containsExactly(false, true);
+    }
+
+    @Test
+    void shouldAddOnlyTheMissingVisitsOfAReplayedLog() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, event(EVENTS, "exit", "site/1", minute(2), minute(5), ""));
+        for (int start : List.of(1, 5)) {
+            log.add(
+                    day(1),
+                    VAN,
+                    event(EVENTS, "enter", "site/1", minute(start), minute(start), ", \"replayed\": true"));
+            log.add(
+                    day(1),
+                    VAN,
+                    event(EVENTS, "exit", "site/1", minute(start), minute(start + 3), ", \"replayed\": true"));
+        }
+        log.recordWith(ALL_EVENTS);
+
+        assertThat(visits(TimeRange.ALL))
+                .extracting(Visit::entered, Visit::replayed)
+                .containsExactly(tuple(minute(2), false), tuple(minute(5), true));
+    }
+
+    @Test
+    void shouldCorrectAndAddVisitsByLateEvents() throws Exception {
+        String late = ", \"late\": true, \"until\": \"" + minute(20) + '"';
+        new Partition()
+                .add(NOON, VAN, event(EVENTS, "exit", "site/1", NOON, minute(25), ""))
+                .add(NOON, VAN, event(EVENTS, "exit", "site/1", NOON, minute(5), late))
+                .add(NOON, VAN, event(EVENTS, "enter", "site/2", minute(7), minute(7), late))
+                .add(NOON, VAN, event(EVENTS, "exit", "site/2", minute(7), minute(9), late))
+                .add(NOON, VAN, event(VISITS, "enter", "site/1", minute(12), minute(12), late))
+                .add(NOON, VAN, event(EVENTS, "enter", "site/3", minute(19), minute(19), late))
+                .add(NOON, VAN, event(EVENTS, "exit", "site/3", minute(19), minute(20), late))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(visits(TimeRange.ALL))
+                .extracting(Visit::geofence, Visit::entered, Visit::left)
+                .containsExactly(
+                        tuple("site/1", NOON, minute(5)),
+                        tuple("site/2", minute(7), minute(9)),
+                        tuple("site/1", minute(12), minute(25)),
+                        tuple("site/3", minute(19), minute(20)));
+        EventSelection all = new EventSelection(TimeRange.ALL, null, null, null, null);
+        assertThat(queries.events(all, null, 2).items())
+                .map(each -> each.event().late())
+                .containsExactly(false, true);
+    }
+
+    private static Instant minute(int number) {
+        return NOON.plusSeconds(60L * number);
     }
 
     @Test

@@ -33,6 +33,13 @@ final class Publications {
                 .build();
     }
 
+    /** Returns a live publication whose device has reported its time. */
+    static Publication dated(String topic, Instant time, double lon, String payload) {
+        Publication publication = fix(topic, time.plusMillis(20), lon, payload);
+        publication.put("location", new LonLat(lon, 0.0, 0f, true, time.toEpochMilli()));
+        return publication;
+    }
+
     /** Marks a publication as replayed, and returns it. An empty edge means a replay directly to Kafka. */
     static Publication replayed(Publication publication, String edge) {
         publication.put("edge", edge);

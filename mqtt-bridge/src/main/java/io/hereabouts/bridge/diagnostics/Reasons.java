@@ -217,7 +217,7 @@ final class Reasons implements Conditions.Findings {
 
     private Step describe(ContentFilter filter, ContentFilter.Verdict verdict) {
         String text = "the content filter " + filter;
-        if (verdict != ContentFilter.Verdict.TRUE && filter.readsProperties()) {
+        if (verdict != ContentFilter.Verdict.TRUE && filter.readsUserProperties()) {
             return new Step(
                     Check.CONTENT_FILTER, Result.UNKNOWN, text + " reads user properties, and the message has none");
         }

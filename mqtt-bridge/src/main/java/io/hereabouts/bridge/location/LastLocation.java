@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.location;
 
-import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.StoredLocation;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The last location that a client has reported. Times are milliseconds since 1970. Immutable.
  *
  * @param accuracy the accuracy in meters; 0 if it is unknown
- * @param time the time of the report as {@link FixOrder} defines it; a report with an earlier time is ignored
+ * @param time the time of the report as {@link MessageTime} defines it; a report with an earlier time is ignored
  * @param receivedAt when an edge received the report; {@link Long#MAX_VALUE} for a pinned location
  * @param isGateway whether the client's connection has named several entities, so that the location applies to none of
  *     them; not stored with the session
@@ -30,8 +30,8 @@ public record LastLocation(Location location, float accuracy, long time, long re
         OptionalLong dated = report.time();
         long time = dated.isEmpty()
                 ? now
-                : FixOrder.timeOf(dated.getAsLong(), now, /* isLive= */ true, last == null ? 0 : last.time);
-        return last != null && last.isNewerThan(time, dated.isPresent()) && !FixOrder.isAhead(last.time, now)
+                : MessageTime.of(dated.getAsLong(), now, /* isLive= */ true, last == null ? 0 : last.time);
+        return last != null && last.isNewerThan(time, dated.isPresent()) && !MessageTime.isAhead(last.time, now)
                 ? last
                 : new LastLocation(report.location(), report.accuracy(), time, now, /* isGateway= */ false);
     }

@@ -7,18 +7,20 @@ import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Boolean CEL expression that raises or clears an alarm, such as {@code payload.speed > double(geofence.limit)}. The
- * variables are those of a {@link ContentFilter}, {@code text} (the payload as a string) and {@code geofence} (the
- * properties of a geofence). To evaluate a condition, call {@link Input#test}. Immutable and thread-safe. Two
- * conditions are equal if their expressions are equal.
+ * variables are those of a {@link ContentFilter}, {@code text} (the payload as a string), {@code time} (the time of the
+ * message), {@code properties} (those of its entity) and {@code geofence} (the properties of a geofence). To evaluate a
+ * condition, call {@link Input#test}. Immutable and thread-safe. Two conditions are equal if their expressions are
+ * equal.
  */
 public final class AlarmCondition {
 
@@ -26,6 +28,7 @@ public final class AlarmCondition {
     public static final int MAX_TOTAL_PASSES = 1_024;
 
     private static final String GEOFENCE = "geofence";
+    private static final String TIME = "time";
     private static final Language LANGUAGE = new Language("a message", variables(), SimpleType.BOOL);
 
     private final String expression;
@@ -39,10 +42,17 @@ public final class AlarmCondition {
     }
 
     private static Map<String, CelType> variables() {
-        Map<String, CelType> variables = new HashMap<>(Variables.TYPES);
-        variables.put("text", SimpleType.STRING);
-        variables.put(GEOFENCE, Language.STRING_MAP);
-        return variables;
+        return Variables.typesWith(Map.of(
+                "text",
+                SimpleType.STRING,
+                TIME,
+                SimpleType.TIMESTAMP,
+                Variables.USER_PROPERTIES,
+                Language.STRING_MAP,
+                Variables.PROPERTIES,
+                Language.STRING_MAP,
+                GEOFENCE,
+                Language.STRING_MAP));
     }
 
     /**
@@ -57,6 +67,11 @@ public final class AlarmCondition {
     /** Returns whether the expression uses the variable {@code geofence}. */
     public boolean readsGeofence() {
         return readsGeofence;
+    }
+
+    /** Returns whether the expression uses the variable {@code topic}. */
+    public boolean readsTopic() {
+        return compiled.identifiers().contains("topic");
     }
 
     /** Returns the properties of a geofence that the expression reads; none if it tests which properties exist. */
@@ -98,6 +113,8 @@ public final class AlarmCondition {
         private static final int MIN_CHARGED_SIZE = 64;
 
         private final Variables message;
+        private final long time;
+        private final Supplier<Map<String, String>> entityProperties;
         private long budget = MAX_TOTAL_PASSES * 2_048L;
         private boolean hasSkippedTests;
 
@@ -105,9 +122,19 @@ public final class AlarmCondition {
          * Creates the input for one message.
          *
          * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed
+         * @param time the time of the message, in milliseconds since 1970
+         * @param entityProperties is asked only if a condition reads them; {@link #test} passes its exceptions on
          */
-        public Input(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
-            this.message = new Variables(topic, entity, properties, payload);
+        public Input(
+                String topic,
+                String entity,
+                List<UserProperty> userProperties,
+                ByteBuffer payload,
+                long time,
+                Supplier<Map<String, String>> entityProperties) {
+            this.message = new Variables(topic, entity, userProperties, payload, entityProperties);
+            this.time = time;
+            this.entityProperties = entityProperties;
         }
 
         /**
@@ -127,6 +154,11 @@ public final class AlarmCondition {
 
         private long cost(AlarmCondition condition, Map<String, String> geofence) {
             long size = Math.max(message.size(), condition.readsGeofence ? EntityExpression.size(geofence) : 0);
+            if (condition.compiled.identifiers().contains(Variables.PROPERTIES)) {
+                // The variable gets its value here, because CEL would turn an exception into a failed test.
+                var unused = message.find(Variables.PROPERTIES);
+                size = Math.max(size, EntityExpression.size(entityProperties.get()));
+            }
             return condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
         }
 
@@ -136,7 +168,11 @@ public final class AlarmCondition {
         }
 
         private CelVariableResolver with(Map<String, String> geofence) {
-            return name -> name.equals(GEOFENCE) ? Optional.of(geofence) : message.find(name);
+            return name -> switch (name) {
+                case GEOFENCE -> Optional.of(geofence);
+                case TIME -> Optional.of(Instant.ofEpochMilli(time));
+                default -> message.find(name);
+            };
         }
 
         /**

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compiled content filter: a Boolean CEL expression that a message must satisfy, such as {@code payload.speed > 50}.
- * The variables are {@code topic}, {@code entity}, {@code properties} and {@code payload}. To evaluate a filter, call
- * {@link Input#test}. Immutable and thread-safe. Two filters are equal if their expressions are equal.
+ * The variables are {@code topic}, {@code entity}, {@code user_properties} and {@code payload}. To evaluate a filter,
+ * call {@link Input#test}. Immutable and thread-safe. Two filters are equal if their expressions are equal.
  *
  * <p>Evaluation takes time in proportion to the size of the message. To guarantee that, the language has no
  * comprehensions and only small, constant regular expressions. An expression that could read a message more than 512
@@ -49,17 +49,38 @@ public final class ContentFilter {
             .weigher((String text, ContentFilter filter) -> ENTRY_CHARACTERS + text.length())
             .build();
 
-    private static final Language LANGUAGE = new Language("a message", Variables.TYPES, SimpleType.BOOL);
+    private static final Language OF_MESSAGES = languageWith(Variables.USER_PROPERTIES);
+    private static final Language OF_STATES = languageWith(Variables.PROPERTIES);
 
     private final String expression;
+    private final Language language;
     private final Language.Compiled compiled;
     private final boolean readsPayload;
 
     /** Compiles the expression without the cache; see {@link #compile}. */
     ContentFilter(String expression) {
+        this(expression, OF_MESSAGES);
+    }
+
+    private ContentFilter(String expression, Language language) {
         this.expression = expression;
-        this.compiled = LANGUAGE.compile(expression);
+        this.language = language;
+        this.compiled = language.compile(expression);
         this.readsPayload = compiled.identifiers().contains("payload");
+    }
+
+    private static Language languageWith(String map) {
+        return new Language("a message", Variables.typesWith(Map.of(map, Language.STRING_MAP)), SimpleType.BOOL);
+    }
+
+    /**
+     * Compiles a filter for the latest state, which stores no user properties. The filter has the variable
+     * {@code properties} instead, for the properties of the entity in the world model.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
+     */
+    public static ContentFilter ofState(String expression) {
+        return new ContentFilter(expression, OF_STATES);
     }
 
     /**
@@ -82,7 +103,11 @@ public final class ContentFilter {
 
     /** Returns whether the expression uses the variable {@code properties}. A field of that name does not count. */
     public boolean readsProperties() {
-        return compiled.identifiers().contains("properties");
+        return compiled.identifiers().contains(Variables.PROPERTIES);
+    }
+
+    public boolean readsUserProperties() {
+        return compiled.identifiers().contains(Variables.USER_PROPERTIES);
     }
 
     /** Returns whether the expression uses the variable {@code topic}. A field of that name does not count. */
@@ -124,6 +149,11 @@ public final class ContentFilter {
             this.variables = new Variables(topic, entity, properties, payload);
         }
 
+        /** Creates the input for a payload of the latest state, with the properties of its entity. */
+        public Input(String topic, String entity, Map<String, String> properties, ByteBuffer payload) {
+            this.variables = new Variables(topic, entity, List.of(), payload, () -> properties);
+        }
+
         /**
          * Parses the payload now if the filter may need it. Call this method before timing {@link #test}, so that one
          * subscriber's CPU quota is not charged for parsing, which depends on the publisher and serves all filters.
@@ -156,7 +186,7 @@ public final class ContentFilter {
         public String describeOperands(ContentFilter filter) {
             return filter.readsPayload && variables.find("payload").isEmpty()
                     ? variables.payloadProblem()
-                    : LANGUAGE.describeOperands(filter.expression, variables);
+                    : filter.language.describeOperands(filter.expression, variables);
         }
 
         /** Evaluates a filter on this message, or returns the result of an earlier evaluation of an equal filter. */

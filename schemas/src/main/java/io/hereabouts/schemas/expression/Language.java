@@ -28,6 +28,7 @@ import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.model.text.Spelling;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -157,6 +158,9 @@ final class Language {
 
     private static final Pattern OPERATOR_OR_NAME = Pattern.compile("[=!<>]+|[\\w.]+");
 
+    private static final Set<String> TIME_ZONES = ZoneId.getAvailableZoneIds();
+    private static final Pattern UTC_OFFSET = Pattern.compile("[+-]?\\d{1,2}:\\d\\d");
+
     private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d*,)?(\\d+),?}");
 
     /**
@@ -259,6 +263,7 @@ final class Language {
             CelAbstractSyntaxTree tree = cel.compile(expression).getAst();
             callsOf("duration", tree).forEach(call -> lastLiteral(call, tree.getSource()));
             checkStringFunctions(tree);
+            checkTimeZones(tree);
             Map<CelExpr.CelCall, Integer> instructionsOfCall = checkPatterns(tree);
             long passes = EvaluationCost.of(
                             tree,
@@ -338,7 +343,9 @@ final class Language {
         }
         Set<String> sorted = new TreeSet<>(variables);
         String container = variables.contains("payload") ? "payload." : "properties.";
-        Optional<String> meant = Spelling.nearest(name, sorted)
+        Optional<String> meant = Optional.of("user_" + name)
+                .filter(variables::contains)
+                .or(() -> Spelling.nearest(name, sorted))
                 .or(() -> name.equals("payload") ? Optional.of("properties") : Optional.of(container + name));
         return undeclared.group() + Spelling.didYouMean(meant) + "; the variables are " + String.join(", ", sorted);
     }
@@ -446,6 +453,21 @@ final class Language {
                 throw invalid(replacement.column, "a replacement must not be longer than the text that it replaces");
             }
         }
+    }
+
+    /** Rejects a misspelled time zone, with which a function such as {@code getHours} would fail for every message. */
+    private static void checkTimeZones(CelAbstractSyntaxTree tree) {
+        nodesOf(tree)
+                .map(CelExpr::callOrDefault)
+                .filter(call -> call.function().startsWith("get") && call.args().size() == 1)
+                .filter(call -> call.args().get(0).getKind() == CelExpr.ExprKind.Kind.CONSTANT)
+                .map(call -> lastLiteral(call, tree.getSource()))
+                .filter(zone -> !TIME_ZONES.contains(zone.text)
+                        && !UTC_OFFSET.matcher(zone.text).matches())
+                .findFirst()
+                .ifPresent(zone -> {
+                    throw invalid(zone.column, "expected a time zone such as 'Europe/Berlin' or '+01:00'");
+                });
     }
 
     private static Literal searchString(CelExpr.CelCall call, CelSource source) {

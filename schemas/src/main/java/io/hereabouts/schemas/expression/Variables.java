@@ -22,16 +22,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The variables of expressions about one message, each computed at most once. Not thread-safe. */
 final class Variables implements CelVariableResolver {
 
-    static final Map<String, CelType> TYPES = Map.of(
-            "topic", SimpleType.STRING,
-            "entity", SimpleType.STRING,
-            "properties", Language.STRING_MAP,
-            "payload", SimpleType.DYN);
+    /** The MQTT user properties of the message. */
+    static final String USER_PROPERTIES = "user_properties";
+
+    /** The properties of the message's entity in the world model, as in an {@link EntityExpression}. */
+    static final String PROPERTIES = "properties";
+
+    /** Returns the types of the variables that every expression about a message has, and of these further ones. */
+    static Map<String, CelType> typesWith(Map<String, CelType> further) {
+        Map<String, CelType> types = new HashMap<>(further);
+        types.putAll(Map.of("topic", SimpleType.STRING, "entity", SimpleType.STRING, "payload", SimpleType.DYN));
+        return types;
+    }
 
     private static final int MAX_DEPTH = 64;
 
@@ -49,12 +57,23 @@ final class Variables implements CelVariableResolver {
     private final String entity;
     private final List<UserProperty> properties;
     private final ByteBuffer payload;
+    private final Supplier<Map<String, String>> entityProperties;
     private final int propertyCharacters;
     private final Map<String, Optional<Object>> known = new HashMap<>(4);
     private int payloadValues;
     private @Nullable JsonNode tree;
 
     Variables(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
+        this(topic, entity, properties, payload, Map::of);
+    }
+
+    Variables(
+            String topic,
+            String entity,
+            List<UserProperty> properties,
+            ByteBuffer payload,
+            Supplier<Map<String, String>> entityProperties) {
+        this.entityProperties = entityProperties;
         this.topic = topic;
         this.entity = entity;
         this.properties = properties;
@@ -77,7 +96,8 @@ final class Variables implements CelVariableResolver {
         return switch (name) {
             case "topic" -> Optional.of(topic);
             case "entity" -> Optional.of(entity);
-            case "properties" -> known.computeIfAbsent(name, absent -> firstValues());
+            case USER_PROPERTIES -> known.computeIfAbsent(name, absent -> firstValues());
+            case PROPERTIES -> known.computeIfAbsent(name, absent -> boundedEntityProperties());
             case "payload" -> known.computeIfAbsent(name, absent -> json());
             case "text" -> known.computeIfAbsent(name, absent -> text());
             default -> Optional.empty();
@@ -95,6 +115,11 @@ final class Variables implements CelVariableResolver {
             return "the payload has more than " + MAX_SIZE + " bytes or " + MAX_VALUES + " JSON values";
         }
         return payload.hasRemaining() ? "the payload is not JSON" : "the payload is empty";
+    }
+
+    private Optional<Object> boundedEntityProperties() {
+        Map<String, String> all = entityProperties.get();
+        return EntityExpression.size(all) > MAX_SIZE ? Optional.empty() : Optional.of(all);
     }
 
     private Optional<Object> firstValues() {

@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,13 +77,34 @@ public final class EventTimeProperty {
      * inherits the client's stored location, the time of that location is not used.
      */
     public static long timeOf(Publication publication, UserPropertyNames names) {
+        return reported(publication, names).orElse(publication.getEventTime());
+    }
+
+    /**
+     * Returns the result of {@link #timeOf}, unless that is only the time of arrival at an edge.
+     *
+     * @param appendedAt the timestamp of the Kafka record
+     */
+    static OptionalLong deviceTimeOf(Publication publication, UserPropertyNames names, long appendedAt) {
+        OptionalLong reported = reported(publication, names);
+        long receivedAt = publication.getEventTime();
+        if (publication.getEdge().isEmpty()) {
+            return OptionalLong.of(reported.orElse(receivedAt));
+        }
+        boolean isAddedByRelay = reported.equals(OptionalLong.of(receivedAt)) && appendedAt - receivedAt > LATE_MILLIS;
+        return isAddedByRelay ? OptionalLong.empty() : reported;
+    }
+
+    private static OptionalLong reported(Publication publication, UserPropertyNames names) {
         for (UserProperty property : publication.getUserProperties()) {
             if (property.getName().equals(names.eventTime())) {
-                return Timestamps.parse(property.getValue()).orElse(publication.getEventTime());
+                return Timestamps.parse(property.getValue());
             }
         }
         LonLat at = publication.getLocation();
-        return at != null && at.getShown() && at.getTime() != null ? at.getTime() : publication.getEventTime();
+        return at != null && at.getShown() && at.getTime() != null
+                ? OptionalLong.of(at.getTime())
+                : OptionalLong.empty();
     }
 
     private static boolean isSent(Publication publication, UserPropertyNames names) {

@@ -1,7 +1,6 @@
 package io.hereabouts.schemas.mqtt;
 
 import io.hereabouts.model.event.Fix;
-import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -15,11 +14,6 @@ public final class Fixes {
     /**
      * Returns the fix that a publication reports, or null if the publication has no location.
      *
-     * <p>For a publication that came over MQTT, the fix's arrival is the time at which its edge received it. A later
-     * delay in a field edge or in Kafka therefore does not affect a fix that has no usable time of its own. There is
-     * one exception: if the fix's time is ahead of the edge's clock but not of Kafka's, the edge's clock is assumed to
-     * be behind. The Kafka timestamp is then the arrival, so that the fix keeps its time.
-     *
      * @param thing see {@link Fix#thing}
      * @param appendedAt the timestamp of the Kafka record, in milliseconds since 1970
      * @param offset the offset of the Kafka record
@@ -32,22 +26,15 @@ public final class Fixes {
             return null;
         }
         long time = timeOf(publication, names);
-        boolean cameOverMqtt = !publication.getEdge().isEmpty();
         return new Fix(
                 thing,
                 new Location(at.getLon(), at.getLat()),
                 at.getAccuracy(),
                 time,
-                cameOverMqtt ? arrivalOverMqtt(publication, time, appendedAt) : appendedAt,
+                Reading.arrivalOf(publication, time, appendedAt),
                 !ReplayedProperty.isIn(publication, names),
                 offset,
                 appendedAt);
-    }
-
-    private static long arrivalOverMqtt(Publication publication, long time, long appendedAt) {
-        long receivedAt = Math.min(publication.getEventTime(), appendedAt);
-        boolean isEdgeBehind = FixOrder.isAhead(time, receivedAt) && !FixOrder.isAhead(time, appendedAt);
-        return isEdgeBehind ? appendedAt : receivedAt;
     }
 
     /** Returns the time of the publication's location, or else its event time, in milliseconds since 1970. */

@@ -52,7 +52,8 @@ class AlarmConditionFuzzTest {
             } catch (IllegalArgumentException refused) {
                 return;
             }
-            var message = new AlarmCondition.Input("a/b", "bus/7", List.of(), StandardCharsets.UTF_8.encode(payload));
+            var message = new AlarmCondition.Input(
+                    "a/b", "bus/7", List.of(), StandardCharsets.UTF_8.encode(payload), 0, Map::of);
             Map<String, String> geofence = Map.of("limit", limit);
             Verdict last = Verdict.TRUE;
             for (int i = 0; i < GEOFENCES; i++) {

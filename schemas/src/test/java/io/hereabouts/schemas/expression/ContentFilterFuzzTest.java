@@ -40,7 +40,8 @@ class ContentFilterFuzzTest {
         String ten = "(" + repeated("payload", "+", 10) + ")";
         return Stream.of(
                 arguments(
-                        "payload.speed * 2 > 50 && !entity.startsWith('bus/') || has(properties.k)", "{\"speed\":57}"),
+                        "payload.speed * 2 > 50 && !entity.startsWith('bus/') || has(user_properties.k)",
+                        "{\"speed\":57}"),
                 arguments(
                         "timestamp(payload[0]).getHours('Europe/Berlin') < duration('1h').getHours()",
                         "[\"2024-03-01T12:00:00Z\",\"1h\"]"),

@@ -37,7 +37,7 @@ class ContentFilterTest {
         topic == 'all properties'; false
         """)
     void shouldKnowWhetherItReadsTheVariableProperties(String expression, boolean reads) {
-        assertThat(ContentFilter.compile(expression).readsProperties()).isEqualTo(reads);
+        assertThat(ContentFilter.ofState(expression).readsProperties()).isEqualTo(reads);
     }
 
     @Test
@@ -74,7 +74,7 @@ class ContentFilterTest {
         topic.contains('/') && ('ä long text that ends with ' + topic).contains('text that ends with a/b'); TRUE
         ('a long text that ends with ' + topic).contains('text that ends with a/c'); FALSE
         'a' in payload.tags && payload.car.electric && payload.none == null; TRUE
-        topic.matches('^a/.$') && entity.startsWith('bus/') && properties.k == 'first'; TRUE
+        topic.matches('^a/.$') && entity.startsWith('bus/') && user_properties.k == 'first'; TRUE
         has(payload.height) && payload.height > 2; FALSE
         topic.split('/')[1] == 'b' && 'bus' in entity.split('/') && entity.substring(4) == '7'; TRUE
         double(' 1,5 '.trim().replace(',', '.')) == 1.5 && topic.upperAscii().lowerAscii() == topic; TRUE
@@ -84,7 +84,7 @@ class ContentFilterTest {
         payload.height > 2; FAILED
         payload.tags > 2; FAILED
         payload.speed; FAILED
-        properties['other'] == 'x'; FAILED
+        user_properties['other'] == 'x'; FAILED
         """)
     void shouldEvaluate(String expression, ContentFilter.Verdict expected) {
         assertThat(test(expression, JSON)).isEqualTo(expected);
@@ -184,7 +184,7 @@ class ContentFilterTest {
                 "payload.tags",
                 "payload.none",
                 "topic",
-                "properties",
+                "user_properties",
                 "1",
                 "0",
                 "1u",

@@ -13,9 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -112,5 +116,19 @@ final class ApiClient {
                         .validate(answer))
                 .isEmpty();
         return answer;
+    }
+
+    /** Returns the items of a list from all pages of a query, which must have a parameter already. */
+    List<JsonNode> allPages(String query, String list) throws Exception {
+        List<JsonNode> all = new ArrayList<>();
+        String after = "";
+        while (true) {
+            JsonNode page = expect(200, "GET", query + "&limit=500" + after, "");
+            page.path(list).forEach(all::add);
+            if (!page.hasNonNull("next")) {
+                return all;
+            }
+            after = "&after=" + URLEncoder.encode(page.path("next").asText(), StandardCharsets.UTF_8);
+        }
     }
 }

@@ -74,7 +74,7 @@ abstract class HistoryApiContract {
         drive("truck/2 +%", START.plusSeconds(3_600), 1, 2);
         await().until(() -> get("history/visits?collection=yards&" + DAY)
                 .findValuesAsText("seconds")
-                .equals(List.of("180", "null")));
+                .equals(List.of("180", "0")));
         await().until(() -> get("state?prefix=truck").path("features").size() == 2);
         awaitRecorded();
     }

@@ -226,7 +226,7 @@ class HistoryFailoverIT {
                 .doesNotHaveDuplicates()
                 .hasSizeGreaterThan(input.tracks().size());
         assertThat(visits("quiet")).containsExactlyInAnyOrderElementsOf(visits);
-        await().untilAsserted(() -> assertThat(visitsByEvents()).isEqualTo(Set.copyOf(visits)));
+        await().untilAsserted(() -> assertThat(visitsByEvents(input)).isEqualTo(Set.copyOf(visits)));
 
         JsonNode series = api.expect(
                 200,
@@ -264,14 +264,20 @@ class HistoryFailoverIT {
         }
     }
 
-    /** Returns the visits of the buses according to the events that the subscriber has received. */
-    private Set<Visit> visitsByEvents() {
+    /**
+     * Returns the visits of the buses according to the events that the subscriber has received. A visit without an exit
+     * lasts until the last fix.
+     */
+    private Set<Visit> visitsByEvents(HistoryInput input) {
+        Map<String, List<HistoryInput.Fix>> tracks = input.tracks();
         Set<Visit> visits = new HashSet<>();
         for (JsonNode event : events.all()) {
             if (event.path("collection").asText().equals("quiet")) {
                 assertThat(event.path("event").asText()).isEqualTo("cross");
             } else if (event.has("replayed")) {
-                Visit open = visit(event, "since", Optional.empty());
+                List<HistoryInput.Fix> track = tracks.get(event.path("entity").asText());
+                Visit open = visit(
+                        event, "since", Optional.of(track.get(track.size() - 1).time()));
                 visits.add(open);
                 if (event.path("event").asText().equals("exit")) {
                     visits.remove(open);
@@ -283,7 +289,7 @@ class HistoryFailoverIT {
     }
 
     private List<Visit> visits(String collection) throws Exception {
-        return allPages("history/visits?collection=" + collection + "&" + RANGE, "visits").stream()
+        return api.allPages("history/visits?collection=" + collection + "&" + RANGE, "visits").stream()
                 .map(each -> visit(
                         each,
                         "entered",
@@ -296,7 +302,7 @@ class HistoryFailoverIT {
     }
 
     private List<HistoryInput.Fix> track(String bus) throws Exception {
-        return allPages("history/track/" + URLEncoder.encode(bus, UTF_8) + "?" + RANGE, "features").stream()
+        return api.allPages("history/track/" + URLEncoder.encode(bus, UTF_8) + "?" + RANGE, "features").stream()
                 .map(fix -> new HistoryInput.Fix(
                         time(fix.path("properties"), "time"),
                         fix.at("/geometry/coordinates/0").asDouble(),
@@ -304,19 +310,6 @@ class HistoryFailoverIT {
                         fix.at("/properties/topic").asText(),
                         fix.at("/properties/payload/speed").asDouble()))
                 .toList();
-    }
-
-    private List<JsonNode> allPages(String query, String list) throws Exception {
-        List<JsonNode> all = new ArrayList<>();
-        String after = "";
-        while (true) {
-            JsonNode page = get(query + "&limit=500" + after);
-            page.path(list).forEach(all::add);
-            if (!page.hasNonNull("next")) {
-                return all;
-            }
-            after = "&after=" + URLEncoder.encode(page.path("next").asText(), UTF_8);
-        }
     }
 
     private JsonNode get(String path) throws Exception {

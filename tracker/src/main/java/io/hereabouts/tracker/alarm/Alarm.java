@@ -72,6 +72,11 @@ public final class Alarm {
         return rule;
     }
 
+    /** Returns whether {@code clear} reads the topic name, and so decides itself which topic names clear the alarm. */
+    boolean clearsFromAnyTopic() {
+        return clear != null && clear.condition.readsTopic();
+    }
+
     /**
      * Returns whether a message calls for the alarm: whether it satisfies {@code raise} or, if the alarm is raised,
      * whether it does not clear the alarm.

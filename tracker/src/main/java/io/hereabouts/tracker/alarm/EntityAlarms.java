@@ -1,21 +1,20 @@
 package io.hereabouts.tracker.alarm;
 
-import io.hereabouts.model.event.FixOrder;
 import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.schemas.avro.AlarmGap;
 import io.hereabouts.schemas.avro.AlarmTrack;
-import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.Gap;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
 import io.hereabouts.schemas.avro.ReplayedAlarms;
-import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.alarm.OpenAlarms.Occasion;
+import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
-import io.hereabouts.tracker.geofence.ReplayedTrips;
-import io.hereabouts.tracker.geofence.Trip;
+import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.ReplayedSpans;
 import io.hereabouts.tracker.message.Report;
@@ -27,33 +26,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The alarms of one entity for all rules. This class chooses the messages that a rule tests, and the geofences for
- * which it does so, and {@link OpenAlarms} decides the events. Each rule orders the messages by their event times, and
- * keeps the replayed messages apart from the live ones, in {@link ReplayedSpans}. Only live messages start timers.
+ * which it does so, and {@link OpenAlarms} decides the events. Each rule orders the live messages of each topic name by
+ * their times, and tests the late ones in their {@link Gaps}. It keeps the replayed messages apart, in
+ * {@link ReplayedSpans}. Only live messages start timers.
  *
- * <p>An instance is a working copy that belongs to an {@code EntityTrack}, and reads the visits from its trips. Times
- * are epoch milliseconds. Not thread-safe.
+ * <p>An instance is a working copy that belongs to an {@code EntityTrack}. Times are epoch milliseconds. Not
+ * thread-safe.
  */
 public final class EntityAlarms {
 
     /** The reason of a {@code cleared} event if a fix has taken the entity out of the geofence. */
     private static final String LEFT = "left";
 
+    private static final Gaps<AlarmGap> GAPS = new Gaps<>(AlarmGap::getBounds);
+
     private static final ReplayedSpans<ReplayedAlarms> SPANS = new ReplayedSpans<>(
             ReplayedAlarms::getSince,
             ReplayedAlarms::getTime,
-            (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms()));
+            (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms(), span.getTopics()));
 
-    private final String entity;
     private final Map<String, Alarm> byName;
+    private final Whereabouts where;
     private final CollectionRules rules;
-    private final Trip live;
-    private final ReplayedTrips replayed;
     private final long now;
     private final List<TrackerEvent> events;
     private final Map<String, AlarmTrack> tracks = new LinkedHashMap<>();
@@ -66,23 +67,18 @@ public final class EntityAlarms {
      * @param events receives the events
      */
     public EntityAlarms(
-            String entity,
             List<AlarmTrack> stored,
             Map<String, Alarm> byName,
-            CollectionRules rules,
-            Trip live,
-            ReplayedTrips replayed,
+            Whereabouts where,
             long now,
             List<TrackerEvent> events) {
-        this.entity = entity;
         this.byName = byName;
-        this.rules = rules;
-        this.live = live;
-        this.replayed = replayed;
+        this.where = where;
+        this.rules = where.rules();
         this.now = now;
         this.events = events;
         for (AlarmTrack track : stored) {
-            AlarmTrack after = afterChange(track, TrackerEvent.REMOVED);
+            AlarmTrack after = afterChange(track, where.isFixed() ? TrackerEvent.CHANGED : TrackerEvent.REMOVED);
             if (byName.containsKey(track.getRule()) || !rules.areStored()) {
                 tracks.put(track.getRule(), after);
             } else {
@@ -99,96 +95,180 @@ public final class EntityAlarms {
     /** Applies changes of rules and geofences to the live alarms of a track, and to those of its newest span. */
     private AlarmTrack afterChange(AlarmTrack track, String reason) {
         String rule = track.getRule();
-        List<OpenAlarm> alarms = track.getAlarms();
-        List<ReplayedAlarms> spans = track.getReplayed();
-        if (alarms.isEmpty() && newestReplayed(track).isEmpty()) {
+        if (track.getAlarms().isEmpty() && newestReplayed(track).isEmpty()) {
             return track;
         }
-        OpenAlarms open = new OpenAlarms(rule, alarms, liveOccasion(Math.max(now, track.getTime())));
-        closeObsolete(rule, open, live.tracks(), reason, null);
+        String collection = byName.containsKey(rule) ? byName.get(rule).rule().collection() : null;
+        Place place = where.now(collection);
+        OpenAlarms open = new OpenAlarms(rule, track.getAlarms(), live(Math.max(now, track.getTime()), place, events));
+        closeObsolete(rule, open, place, reason, null);
         changed |= open.hasChanged();
+        List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
         if (!spans.isEmpty()) {
-            ReplayedAlarms newest = spans.get(spans.size() - 1);
-            ReplayedTrip trip = replayed.tripAt(newest.getTime());
-            Occasion occasion = replayedOccasion(newest.getTime(), trip == null ? null : trip.getFix());
-            OpenAlarms ofSpan = new OpenAlarms(rule, newest.getAlarms(), occasion);
-            closeObsolete(rule, ofSpan, trip == null ? null : trip.getTracks(), reason, null);
+            ReplayedAlarms newest = spans.remove(spans.size() - 1);
+            Place then = where.replayedAt(collection, newest.getTime(), null);
+            OpenAlarms ofSpan = new OpenAlarms(rule, newest.getAlarms(), replayed(newest.getTime(), then));
+            closeObsolete(rule, ofSpan, then, reason, null);
             changed |= ofSpan.hasChanged();
-            spans = new ArrayList<>(spans);
-            spans.set(spans.size() - 1, new ReplayedAlarms(newest.getSince(), newest.getTime(), ofSpan.toRecords()));
+            spans.add(new ReplayedAlarms(newest.getSince(), newest.getTime(), ofSpan.toRecords(), newest.getTopics()));
         }
-        return new AlarmTrack(rule, track.getTime(), open.toRecords(), spans);
+        return new AlarmTrack(rule, track.getTime(), open.toRecords(), track.getTopics(), track.getGaps(), spans);
     }
 
     /**
-     * Applies a live message, after its fix has been applied to the live trip. A message that is older than the last
-     * one that a rule has tested is late for that rule. A will is never late, and makes no message late, because its
-     * time is not from the device's clock.
+     * Applies a live message, after its fix has been applied to the live trip. A will is never late, and makes no
+     * message late, because it says nothing about the time of the device's other messages.
      *
      * @param isLatestFix whether the message has become the last fix of the trip
      */
     public void applyLive(MessageContent message, boolean isLatestFix) {
-        Report report = message.report();
-        boolean isWill = report.isWill();
-        for (Alarm alarm : byName.values()) {
-            AlarmTrack track = trackOf(alarm);
-            boolean matches = alarm.rule().topic().matches(report.topic());
-            if (!matches && track.getAlarms().isEmpty()) {
-                continue;
-            }
-            long last = track.getTime();
-            long time = FixOrder.timeOf(report.eventTime(), report.appendedAt(), /* isLive= */ true, last);
-            OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), liveOccasion(time));
-            closeObsolete(track.getRule(), open, live.tracks(), LEFT, matches ? message : null);
-            boolean isTested =
-                    matches && (isWill || time >= last) && test(alarm, open, message, live.tracks(), isLatestFix);
-            if (isTested || open.hasChanged()) {
-                long tested = isTested && !isWill ? time : last;
-                put(new AlarmTrack(track.getRule(), tested, open.toRecords(), track.getReplayed()));
-            }
-        }
-    }
-
-    /** Applies a replayed message, after its fix has been applied to the replayed trips. */
-    public void applyReplayed(MessageContent message) {
         if (byName.isEmpty()) {
             return;
         }
         Report report = message.report();
-        StateFix fix = report.fix() == null ? null : GeofenceVisits.stateAfter(null, report.fix());
-        long time = fix == null
-                ? FixOrder.timeOf(report.eventTime(), report.appendedAt(), /* isLive= */ false, 0)
-                : fix.getTime();
-        ReplayedTrip trip = replayed.tripAt(time);
-        // A trip knows the visits only at its end.
-        List<CollectionTrack> visited = null;
-        if (trip != null && trip.getFix().getTime() <= time) {
-            visited = trip.getTracks();
-            fix = trip.getFix();
-        }
+        int topic = AlarmTopics.hashOf(report.topic());
         for (Alarm alarm : byName.values()) {
-            applyReplayed(alarm, message, replayedOccasion(time, fix), visited);
+            AlarmTrack track = trackOf(alarm);
+            boolean matches = alarm.rule().topic().matches(report.topic());
+            if (matches || !track.getAlarms().isEmpty()) {
+                long time = report.timeAfter(track.getTime());
+                boolean hasDeviceTime = report.reading().hasDeviceTime()
+                        && time == report.reading().time();
+                AlarmTopics topics = new AlarmTopics(track.getTopics(), topic, time, hasDeviceTime);
+                boolean isLate = matches && !report.isWill() && topics.isLate();
+                applyCurrent(alarm, message, topics, matches && !isLate, isLatestFix);
+                if (isLate) {
+                    applyLate(alarm, message, topics);
+                }
+            }
         }
     }
 
-    private void applyReplayed(
-            Alarm alarm, MessageContent message, Occasion occasion, @Nullable List<CollectionTrack> visited) {
+    /** Clears the alarms at the geofences that a message has left, and then tests the message if that is wanted. */
+    private void applyCurrent(
+            Alarm alarm, MessageContent message, AlarmTopics topics, boolean mayTest, boolean isLatestFix) {
         AlarmTrack track = trackOf(alarm);
-        int index = SPANS.indexAt(track.getReplayed(), occasion.time());
-        ReplayedAlarms before = index < 0 ? null : track.getReplayed().get(index);
-        if (before != null && occasion.time() < before.getTime()) {
+        Place place = where.now(alarm.rule().collection());
+        int firstEvent = events.size();
+        OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), live(topics.time(), place, events));
+        closeObsolete(track.getRule(), open, place, LEFT, mayTest ? message : null);
+        // A message outside all geofences has a result too, and so can be the end of a gap.
+        boolean isTested = mayTest && (place.isOutside() || test(alarm, open, message, topics, place, isLatestFix));
+        if (!isTested || message.report().isWill()) {
+            update(track, open, track.getGaps());
             return;
         }
-        OpenAlarms open = new OpenAlarms(track.getRule(), before == null ? List.of() : before.getAlarms(), occasion);
-        boolean matches = alarm.rule().topic().matches(message.report().topic());
-        closeObsolete(track.getRule(), open, visited, LEFT, matches ? message : null);
-        boolean isTested =
-                matches && test(alarm, open, message, visited == null ? List.of() : visited, /* isLatestFix= */ true);
+        List<AlarmGap> gaps = track.getGaps();
+        if (Gaps.isGap(topics.lastTime(), topics.time())) {
+            Gap bounds = Gaps.before(topics.lastTime(), topics.time(), events.subList(firstEvent, events.size()));
+            gaps = new ArrayList<>(gaps);
+            GAPS.append(
+                    gaps,
+                    new AlarmGap(bounds, topics.current(), track.getAlarms(), open.toRecords()),
+                    gap -> gap.getTopic() == topics.current());
+        }
+        long time = Math.max(track.getTime(), topics.time());
+        put(new AlarmTrack(track.getRule(), time, open.toRecords(), topics.after(), gaps, track.getReplayed()));
+    }
+
+    /** Tests a late message against the alarms at the start of its gap. */
+    private void applyLate(Alarm alarm, MessageContent message, AlarmTopics topics) {
+        long time = topics.time();
+        AlarmGap gap = GAPS.at(trackOf(alarm).getGaps(), time, each -> each.getTopic() == topics.current());
+        if (gap == null) {
+            return;
+        }
+        Place place = where.earlier(alarm.rule().collection(), time, fixOf(message.report()));
+        List<TrackerEvent> caused = new ArrayList<>();
+        OpenAlarms open = new OpenAlarms(alarm.rule().name(), gap.getBefore(), live(time, place, caused));
+        closeObsolete(alarm.rule().name(), open, place, LEFT, message);
+        if (!place.isOutside() && !test(alarm, open, message, topics, place, /* isLatestFix= */ false) && !open.hasChanged()) {
+            return;
+        }
+        // The live alarms have already reported the changes of rules and geofences.
+        caused.removeIf(
+                event -> event.payload().path(TrackerEvent.REASON).asText().equals(TrackerEvent.REMOVED));
+        // The buffer has moved on, so a gap that it has filled before is complete.
+        settle(alarm, other -> other != gap && other.getTopic() == gap.getTopic() && !GAPS.isSettled(other));
+        AlarmTrack track = trackOf(alarm);
+        List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
+        gaps.remove(gap);
+        Gap bounds = gap.getBounds();
+        Gap rest = Gaps.fill(bounds, time, message.report().appendedAt(), caused, events);
+        GAPS.add(gaps, new AlarmGap(rest, gap.getTopic(), open.toRecords(), gap.getAfter()), track.getTime());
+        if (Gaps.isGap(bounds.getSince(), time)) {
+            Gap start = Gaps.before(bounds.getSince(), time, caused);
+            GAPS.add(gaps, new AlarmGap(start, gap.getTopic(), gap.getBefore(), open.toRecords()), track.getTime());
+        }
+        put(new AlarmTrack(
+                track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), gaps, track.getReplayed()));
+    }
+
+    /** Settles the gaps of a rule that pass a test. */
+    private void settle(Alarm alarm, Predicate<AlarmGap> isComplete) {
+        AlarmTrack track = trackOf(alarm);
+        if (track.getGaps().stream().noneMatch(isComplete)) {
+            return;
+        }
+        Place unknown = new Place(null, null);
+        OpenAlarms present = new OpenAlarms(track.getRule(), track.getAlarms(), live(now, unknown, events));
+        List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
+        gaps.replaceAll(gap -> {
+            if (!isComplete.test(gap)) {
+                return gap;
+            }
+            long end = gap.getBounds().getUntil();
+            List<TrackerEvent> caused = new ArrayList<>();
+            // A pending alarm that is no longer open will never be cleared by a live message.
+            List<OpenAlarm> after = gap.getAfter().stream()
+                    .filter(each -> each.getPending() == null || present.isOpen(each.getGeofence()))
+                    .toList();
+            new OpenAlarms(track.getRule(), gap.getBefore(), live(end, unknown, caused)).endGap(after);
+            present.backdate(gap.getBefore(), end);
+            return new AlarmGap(Gaps.settle(gap.getBounds(), caused, events), gap.getTopic(), gap.getBefore(), after);
+        });
+        update(track, present, gaps);
+    }
+
+    /** Applies a replayed message, after its fix has been applied to the replayed trips. */
+    public void applyReplayed(MessageContent message) {
+        for (Alarm alarm : byName.values()) {
+            applyReplayed(alarm, message);
+        }
+    }
+
+    private void applyReplayed(Alarm alarm, MessageContent message) {
+        Report report = message.report();
+        StateFix fix = fixOf(report);
+        long time = fix == null ? report.reading().time() : fix.getTime();
+        AlarmTrack track = trackOf(alarm);
+        int index = SPANS.indexAt(track.getReplayed(), time);
+        ReplayedAlarms before = index < 0
+                ? new ReplayedAlarms(time, time, List.of(), List.of())
+                : track.getReplayed().get(index);
+        boolean matches = alarm.rule().topic().matches(report.topic());
+        if (time < before.getTime() || (!matches && before.getAlarms().isEmpty())) {
+            return;
+        }
+        Place place = where.replayedAt(alarm.rule().collection(), time, fix);
+        OpenAlarms open = new OpenAlarms(track.getRule(), before.getAlarms(), replayed(time, place));
+        AlarmTopics topics = new AlarmTopics(
+                before.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
+        closeObsolete(track.getRule(), open, place, LEFT, matches ? message : null);
+        boolean isTested = matches && test(alarm, open, message, topics, place, /* isLatestFix= */ true);
         if (isTested || open.hasChanged()) {
             List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
-            SPANS.add(spans, index, new ReplayedAlarms(occasion.time(), occasion.time(), open.toRecords()));
-            put(new AlarmTrack(track.getRule(), track.getTime(), track.getAlarms(), spans));
+            SPANS.add(
+                    spans,
+                    index,
+                    new ReplayedAlarms(time, time, open.toRecords(), isTested ? topics.after() : before.getTopics()));
+            put(new AlarmTrack(
+                    track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
         }
+    }
+
+    private static @Nullable StateFix fixOf(Report report) {
+        return report.fix() == null ? null : GeofenceVisits.stateAfter(null, report.fix());
     }
 
     /**
@@ -197,18 +277,23 @@ public final class EntityAlarms {
      * @return whether a test has had a result
      */
     private boolean test(
-            Alarm alarm, OpenAlarms open, MessageContent message, List<CollectionTrack> visited, boolean isLatestFix) {
+            Alarm alarm,
+            OpenAlarms open,
+            MessageContent message,
+            AlarmTopics topics,
+            Place place,
+            boolean isLatestFix) {
         String name = alarm.rule().collection();
         if (name == null) {
-            return open.test(alarm, message, null, Map.of(), /* mayRaise= */ true);
+            return open.test(alarm, message, topics, null, Map.of(), /* mayRaise= */ true);
         }
         boolean isTested = false;
-        for (CollectionVisit visit : visitsTo(name, visited)) {
+        for (CollectionVisit visit : Objects.requireNonNullElse(place.visits(), List.<CollectionVisit>of())) {
             Map<String, String> geofence = rules.propertiesOf(name, visit.getGeofence());
-            if (geofence != null && (isLatestFix || open.time() >= visit.getSince())) {
-                boolean mayRaise =
-                        live.isAt(name, visit.getGeofence(), message.report().appendedAt(), Uptime.NONE);
-                isTested |= open.test(alarm, message, visit, geofence, mayRaise);
+            if (geofence != null && (isLatestFix || topics.time() >= visit.getSince())) {
+                boolean mayRaise = where.live()
+                        .isAt(name, visit.getGeofence(), message.report().appendedAt(), Uptime.NONE);
+                isTested |= open.test(alarm, message, topics, visit, geofence, mayRaise);
             }
         }
         return isTested;
@@ -217,33 +302,26 @@ public final class EntityAlarms {
     /**
      * Closes the alarms that their rule no longer defines, and those at geofences that the entity is no longer in.
      *
-     * @param visited the entity's visits; null if they are unknown
      * @param reason why a visit has ended if its geofence still exists
      * @param message the message that has ended these visits; null if there is none, or if it does not match the rule's
      *     topic filter, so that its payload is not meant for the subscribers of the alarm
      */
     private void closeObsolete(
-            String name,
-            OpenAlarms open,
-            @Nullable List<CollectionTrack> visited,
-            String reason,
-            @Nullable MessageContent message) {
+            String name, OpenAlarms open, Place place, String reason, @Nullable MessageContent message) {
         List<OpenAlarm> alarms = open.toRecords();
         if (alarms.isEmpty() || !rules.areStored()) {
             return;
         }
         Alarm alarm = byName.get(name);
-        String collection = alarms.get(0).getCollection();
-        Set<String> inside = visited == null || collection.equals(OpenAlarms.NONE)
+        List<CollectionVisit> visits = place.visits();
+        Set<String> inside = visits == null
                 ? null
-                : visitsTo(collection, visited).stream()
-                        .map(CollectionVisit::getGeofence)
-                        .collect(Collectors.toSet());
+                : visits.stream().map(CollectionVisit::getGeofence).collect(Collectors.toSet());
         for (OpenAlarm each : alarms) {
             if (alarm == null || !isDefinedBy(alarm.rule(), each)) {
                 open.close(each, TrackerEvent.REMOVED, null);
             } else if (inside != null && !inside.contains(each.getGeofence())) {
-                boolean exists = rules.propertiesOf(collection, each.getGeofence()) != null;
+                boolean exists = rules.propertiesOf(each.getCollection(), each.getGeofence()) != null;
                 open.close(each, exists ? reason : TrackerEvent.REMOVED, exists ? message : null);
             }
         }
@@ -257,17 +335,8 @@ public final class EntityAlarms {
                 && (pending == null || pending.getCondition() == rule.raise().hashCode());
     }
 
-    private static List<CollectionVisit> visitsTo(String collection, List<CollectionTrack> visited) {
-        for (CollectionTrack track : visited) {
-            if (track.getCollection().equals(collection)) {
-                return track.getVisits();
-            }
-        }
-        return List.of();
-    }
-
     /**
-     * Raises each pending alarm whose timer has elapsed by the end of the uptime.
+     * Settles the gaps and raises the pending alarms whose timers have elapsed by the end of the uptime.
      *
      * @param eventTime the time of the message that is applied next, or {@link Uptime#NEVER}. An alarm that is due
      *     only after that time stays pending, so that a delayed message can still prevent it.
@@ -277,17 +346,20 @@ public final class EntityAlarms {
             return;
         }
         for (Alarm alarm : byName.values()) {
+            settle(alarm, gap -> GAPS.due(gap, uptime) <= uptime.until());
             AlarmTrack track = trackOf(alarm);
-            OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), liveOccasion(now));
+            if (track.getAlarms().isEmpty()) {
+                continue;
+            }
+            Place place = where.now(alarm.rule().collection());
+            OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), live(now, place, events));
             for (OpenAlarm each : track.getAlarms()) {
                 if (due(track, each, uptime) <= uptime.until()
                         && each.getSince() + alarm.rule().forMillis() <= eventTime) {
                     open.raiseByTimer(alarm.rule(), each);
                 }
             }
-            if (open.hasChanged()) {
-                put(new AlarmTrack(track.getRule(), track.getTime(), open.toRecords(), track.getReplayed()));
-            }
+            update(track, open, track.getGaps());
         }
     }
 
@@ -297,6 +369,9 @@ public final class EntityAlarms {
         for (AlarmTrack track : tracks.values()) {
             for (OpenAlarm open : track.getAlarms()) {
                 next = Math.min(next, due(track, open, uptime));
+            }
+            if (byName.containsKey(track.getRule())) {
+                next = Math.min(next, GAPS.nextDue(track.getGaps(), uptime));
             }
         }
         return next;
@@ -311,21 +386,31 @@ public final class EntityAlarms {
         long due = uptime.due(pending.getTimerStart(), Math.max(0, alarm.rule().forMillis() - pending.getMillis()));
         boolean waits = due <= uptime.until()
                 && !open.getCollection().equals(OpenAlarms.NONE)
-                && !live.isAt(open.getCollection(), open.getGeofence(), due, uptime);
+                && !where.live().isAt(open.getCollection(), open.getGeofence(), due, uptime);
         return waits ? Uptime.NEVER : due;
     }
 
-    private Occasion liveOccasion(long time) {
-        return new Occasion(entity, time, live.fix(), /* isReplayed= */ false, events);
+    private Occasion live(long time, Place place, List<TrackerEvent> receiver) {
+        return new Occasion(where.entity(), time, place.fix(), /* isReplayed= */ false, receiver);
     }
 
-    private Occasion replayedOccasion(long time, @Nullable StateFix fix) {
-        return new Occasion(entity, time, fix, /* isReplayed= */ true, events);
+    private Occasion replayed(long time, Place place) {
+        return new Occasion(where.entity(), time, place.fix(), /* isReplayed= */ true, events);
     }
 
     private AlarmTrack trackOf(Alarm alarm) {
         AlarmTrack track = tracks.get(alarm.rule().name());
-        return track == null ? new AlarmTrack(alarm.rule().name(), 0L, List.of(), List.of()) : track;
+        return track == null
+                ? new AlarmTrack(alarm.rule().name(), 0L, List.of(), List.of(), List.of(), List.of())
+                : track;
+    }
+
+    /** Stores the live alarms and the gaps of a rule, if they have changed. */
+    private void update(AlarmTrack track, OpenAlarms open, List<AlarmGap> gaps) {
+        if (open.hasChanged() || !gaps.equals(track.getGaps())) {
+            put(new AlarmTrack(
+                    track.getRule(), track.getTime(), open.toRecords(), track.getTopics(), gaps, track.getReplayed()));
+        }
     }
 
     private void put(AlarmTrack track) {

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.TrackerEvent;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * has a separate alarm for each geofence. An alarm is <em>pending</em> while its condition has held for less than the
  * rule's {@code for}, and <em>open</em> while it is pending or raised. Its events alternate between {@code raised} and
  * {@code cleared}.
+ *
+ * <p>The topic names whose last messages call for an alarm are its <em>holders</em>. The alarm ends when no holder is
+ * left, so the good value of one sensor does not clear the bad value of another.
  *
  * <p>An instance is a working copy for one message, timer check or change. Times are epoch milliseconds. Not
  * thread-safe.
@@ -63,28 +67,45 @@ final class OpenAlarms {
     boolean test(
             Alarm alarm,
             MessageContent message,
+            AlarmTopics topics,
             @Nullable CollectionVisit visit,
             Map<String, String> geofence,
             boolean mayRaise) {
         OpenAlarm open = byGeofence.get(visit == null ? NONE : visit.getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
-        Verdict verdict = alarm.test(message.input(), geofence, isRaised);
-        if (verdict == Verdict.FALSE && open != null) {
-            close(open, null, message);
-        } else if (verdict == Verdict.TRUE && !isRaised && mayRaise) {
-            hold(alarm.rule(), open == null ? open(alarm.rule(), message, visit) : open, message);
+        List<Integer> holders = open == null || (isRaised && alarm.clearsFromAnyTopic())
+                ? new ArrayList<>()
+                : new ArrayList<>(open.getHolders());
+        boolean isHolder = holders.remove((Integer) topics.current());
+        holders.removeIf(topics::hasStopped);
+        Verdict verdict = alarm.test(message.input(), geofence, isRaised && (isHolder || holders.isEmpty()));
+        if (verdict == Verdict.FAILED) {
+            return false;
         }
-        return verdict != Verdict.FAILED;
+        if (verdict == Verdict.TRUE) {
+            holders.add(topics.current());
+        }
+        if (open != null && holders.isEmpty()) {
+            close(open, null, message);
+        } else if (open != null && !holders.equals(open.getHolders())) {
+            open = put(open, open.getSince(), open.getPending(), holders);
+        }
+        if (verdict == Verdict.TRUE && !isRaised && mayRaise) {
+            hold(alarm.rule(), open == null ? open(alarm.rule(), message, visit, holders) : open, message);
+        }
+        return true;
     }
 
-    private OpenAlarm open(AlarmRule definition, MessageContent message, @Nullable CollectionVisit visit) {
+    private OpenAlarm open(
+            AlarmRule definition, MessageContent message, @Nullable CollectionVisit visit, List<Integer> holders) {
         return new OpenAlarm(
                 Objects.requireNonNullElse(definition.collection(), NONE),
                 visit == null ? NONE : visit.getGeofence(),
                 visit == null ? Map.of() : visit.getProperties(),
                 message.report().topic(),
                 occasion.time,
-                null);
+                null,
+                holders);
     }
 
     /** Applies a message that satisfies {@code raise} to an alarm that is new or pending. */
@@ -99,7 +120,41 @@ final class OpenAlarms {
                     millis,
                     message.report().appendedAt(),
                     occasion.isReplayed ? null : message.payloadToStore());
-            put(open, open.getSince(), pending);
+            put(open, open.getSince(), pending, open.getHolders());
+        }
+    }
+
+    /**
+     * Applies the message after a gap once more, of which only the result is known.
+     *
+     * @param after the alarms that were open after that message
+     */
+    void endGap(List<OpenAlarm> after) {
+        Map<String, OpenAlarm> before = new LinkedHashMap<>(byGeofence);
+        for (OpenAlarm next : after) {
+            OpenAlarm open = before.remove(next.getGeofence());
+            if (next.getPending() == null && (open == null || open.getPending() != null)) {
+                var unused = raise(next, occasion.time);
+            }
+        }
+        before.values().forEach(open -> close(open, null, null));
+    }
+
+    /**
+     * Lets a pending alarm that has begun at the end of a gap count from the time at which late messages show that its
+     * condition began to hold.
+     *
+     * @param late the alarms that are open after the late messages
+     */
+    void backdate(List<OpenAlarm> late, long gapEnd) {
+        for (OpenAlarm earlier : late) {
+            OpenAlarm open = byGeofence.get(earlier.getGeofence());
+            if (open != null && open.getPending() != null && open.getSince() == gapEnd && earlier.getSince() < gapEnd) {
+                PendingAlarm pending = PendingAlarm.newBuilder(open.getPending())
+                        .setMillis(open.getPending().getMillis() + gapEnd - earlier.getSince())
+                        .build();
+                put(open, earlier.getSince(), pending, open.getHolders());
+            }
         }
     }
 
@@ -118,7 +173,7 @@ final class OpenAlarms {
 
     private TrackerEvent raise(OpenAlarm open, long time) {
         TrackerEvent event = emit(EventTopics.RAISED, open, time);
-        put(open, event.time(), null);
+        put(open, event.time(), null, open.getHolders());
         return event;
     }
 
@@ -142,17 +197,18 @@ final class OpenAlarms {
         }
     }
 
-    private void put(OpenAlarm open, long since, @Nullable PendingAlarm pending) {
-        byGeofence.put(
+    private OpenAlarm put(OpenAlarm open, long since, @Nullable PendingAlarm pending, List<Integer> holders) {
+        OpenAlarm copy = new OpenAlarm(
+                open.getCollection(),
                 open.getGeofence(),
-                new OpenAlarm(
-                        open.getCollection(),
-                        open.getGeofence(),
-                        open.getProperties(),
-                        open.getTopic(),
-                        since,
-                        pending));
+                open.getProperties(),
+                open.getTopic(),
+                since,
+                pending,
+                holders);
+        byGeofence.put(open.getGeofence(), copy);
         changed = true;
+        return copy;
     }
 
     private TrackerEvent emit(String name, OpenAlarm open, long time) {
@@ -165,8 +221,8 @@ final class OpenAlarms {
         return event;
     }
 
-    long time() {
-        return occasion.time;
+    boolean isOpen(String geofence) {
+        return byGeofence.containsKey(geofence);
     }
 
     boolean hasChanged() {

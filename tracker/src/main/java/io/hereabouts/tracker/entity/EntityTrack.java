@@ -2,18 +2,23 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
-import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.alarm.Whereabouts;
+import io.hereabouts.tracker.alarm.WorldEntities;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
+import io.hereabouts.tracker.geofence.LateFixes;
 import io.hereabouts.tracker.geofence.ReplayedTrips;
 import io.hereabouts.tracker.geofence.Trip;
 import io.hereabouts.tracker.message.MessageContent;
@@ -33,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one entity, with the rules by which publications and timers change it. An instance is a working copy for
  * one publication or timer check: the caller changes it, and then either stores {@link #toRecord} and publishes
- * {@link #events}, or discards both. It uses no clock and no I/O, but can wait for the positions of
- * moving geofences. Times are epoch milliseconds. Not thread-safe.
+ * {@link #events}, or discards both. It uses no clock, but can wait for the positions of moving geofences, and for the
+ * world model. Times are epoch milliseconds. Not thread-safe.
  */
 public final class EntityTrack {
 
@@ -44,9 +49,11 @@ public final class EntityTrack {
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
 
     private final CollectionRules rules;
+    private final WorldEntities world;
     private final List<StatePayload> payloads = new ArrayList<>();
     private final List<TrackerEvent> events = new ArrayList<>();
     private final Trip live;
+    private final LateFixes late;
     private final ReplayedTrips replayed;
     private final SilenceTimers silence;
     private final EntityAlarms alarms;
@@ -62,15 +69,18 @@ public final class EntityTrack {
      */
     public EntityTrack(String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
         this.rules = resolved.geofences();
+        this.world = resolved.world();
         GeofenceVisits visits = GeofenceVisits.live(entity, now, events);
         this.live = stored == null
                 ? new Trip(rules, visits, null, null, List.of())
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
+        this.late = new LateFixes(rules, visits, live, stored == null ? List.of() : stored.getTripGaps());
         this.replayed = new ReplayedTrips(
                 rules, GeofenceVisits.replayed(entity, events), stored == null ? List.of() : stored.getReplayedTrips());
         this.silence = new SilenceTimers(entity, stored, rules.document(), resolved.members(), now, live::fix, events);
         List<AlarmTrack> alarmTracks = stored == null ? List.of() : stored.getAlarmTracks();
-        this.alarms = new EntityAlarms(entity, alarmTracks, resolved.alarms(), rules, live, replayed, now, events);
+        Whereabouts where = new Whereabouts(entity, rules, world, live, late, replayed);
+        this.alarms = new EntityAlarms(alarmTracks, resolved.alarms(), where, now, events);
         if (stored != null) {
             lastHeard = stored.getLastHeard();
             payloads.addAll(stored.getPayloads());
@@ -98,7 +108,7 @@ public final class EntityTrack {
      */
     public Outcome apply(Report report, Uptime uptime) {
         changed = true;
-        MessageContent content = new MessageContent(report);
+        MessageContent content = new MessageContent(report, () -> world.propertiesOf(report.entity()));
         boolean isFirst = !isHeard();
 
         // 1. The timers that were due before the message fire first, so that dwell precedes exit during a backlog.
@@ -111,19 +121,27 @@ public final class EntityTrack {
             return Outcome.APPLIED;
         }
 
-        // 3. The payload becomes part of the latest state.
+        // 3. A duplicate ends here. It is a sign of life, because a parked device may repeat its last reading.
+        if (isDuplicate(report)) {
+            lastHeard = Math.max(lastHeard, report.appendedAt());
+            restartSilenceTimers(report, events.size());
+            return Outcome.DUPLICATE;
+        }
+
+        // 4. The payload becomes part of the latest state.
         if (report.isLive() || !silence.isEntityLive()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
             storePayload(report);
         }
 
-        // 4. The location begins and ends visits to geofences.
+        // 5. The location begins and ends visits to geofences, in the present or in a gap.
         int firstEvent = events.size();
         Fix fix = report.fix();
-        boolean isLatestFix = fix != null && (report.isLive() ? live.apply(fix, report) : replayed.apply(fix, report));
+        boolean isLatestFix = fix != null
+                && (report.isLive() ? late.apply(fix, report.topic()) : replayed.apply(fix, report.topic()));
         addPayloadFields(firstEvent, content);
 
-        // 5. A live message restarts the silence timers, whatever its event time.
+        // 6. A live message restarts the silence timers, whatever its event time.
         if (report.isLive()) {
             restartSilenceTimers(report, firstEvent);
         }
@@ -131,7 +149,7 @@ public final class EntityTrack {
             silence.reconcile();
         }
 
-        // 6. The alarms test the payload. They come last, because an alarm can depend on a visit.
+        // 7. The alarms test the payload. They come last, because an alarm can depend on a visit.
         if (report.isForAlarms() && report.isLive()) {
             alarms.applyLive(content, isLatestFix);
         } else if (report.isForAlarms()) {
@@ -147,6 +165,24 @@ public final class EntityTrack {
         return report.isLive() ? Outcome.APPLIED : Outcome.REPLAYED;
     }
 
+    /** Returns whether a live publication is the same {@link Reading} as the last one on its topic name. */
+    private boolean isDuplicate(Report report) {
+        Reading reading = report.reading();
+        Fix fix = report.fix();
+        if (!reading.isLive() || !reading.hasDeviceTime() || !silence.isEntityLive()) {
+            return false;
+        }
+        for (StatePayload stored : payloads) {
+            if (stored.getTime() == reading.time() && stored.getTopic().equals(report.topic())) {
+                return stored.getPayload() != null
+                        && Reading.contentOf(stored.getPayload())
+                                == Reading.contentOf(report.publication().getPayload())
+                        && (fix == null || GeofenceVisits.stateAfter(null, fix).equals(live.fix()));
+            }
+        }
+        return false;
+    }
+
     private void fireTimersBefore(Report report, Uptime uptime) {
         Uptime before = uptime.before(report.appendedAt());
         if (live.nextDue(before) <= before.until()) {
@@ -157,7 +193,7 @@ public final class EntityTrack {
         Uptime proven = uptime.provenAt(report.appendedAt());
         if (alarms.nextDue(proven) <= proven.until()) {
             reconcileVisits();
-            alarms.fireTimers(proven, report.eventTime());
+            alarms.fireTimers(proven, report.reading().time());
         }
     }
 
@@ -175,15 +211,21 @@ public final class EntityTrack {
     private void addPayloadFields(int firstEvent, MessageContent content) {
         for (int index = firstEvent; index < events.size(); index++) {
             TrackerEvent event = events.get(index);
-            CollectionRule rule =
-                    rules.collectionRule(event.payload().path("collection").asText());
+            CollectionRule rule = rules.collectionRule(event.collection());
             if (rule != null
+                    && isAt(event, content.report().fix())
                     && event.isPublished()
                     && rule.topic().matches(content.report().topic())
                     && !event.payload().has(TrackerEvent.REASON)) {
                 content.addFieldsTo(event, rule.payload());
             }
         }
+    }
+
+    /** Returns whether an event has the location of a fix. A fix can also release the events of an earlier fix. */
+    private static boolean isAt(TrackerEvent event, @Nullable Fix fix) {
+        StateFix at = event.fix();
+        return fix != null && at != null && fix.location().equals(new Location(at.getLon(), at.getLat()));
     }
 
     /**
@@ -197,8 +239,8 @@ public final class EntityTrack {
         }
         // A replayed payload that is dated ahead would make the entity's first live payloads late.
         long time = report.isLive()
-                ? FixOrder.timeOf(report.eventTime(), report.appendedAt(), /* isLive= */ true, last)
-                : Math.min(report.eventTime(), report.appendedAt());
+                ? report.timeAfter(last)
+                : Math.min(report.reading().time(), report.appendedAt());
         if (last != 0 && time < last) {
             return;
         }
@@ -228,6 +270,7 @@ public final class EntityTrack {
      */
     public void fireTimers(Uptime uptime) {
         live.fireDwellTimers(uptime);
+        late.fireTimers(uptime);
         alarms.fireTimers(uptime, Uptime.NEVER);
         live.exitStale(uptime.before(rules.moving().completeUntil()));
         alarms.reconcile(TrackerEvent.STALE);
@@ -240,9 +283,13 @@ public final class EntityTrack {
      * {@link Uptime#NEVER} if no timer is running.
      */
     public long nextDue(Uptime uptime) {
-        return Math.min(
-                Math.min(live.nextDue(uptime), live.nextStale(uptime)),
-                Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
+        long ofVisits = Math.min(Math.min(live.nextDue(uptime), live.nextStale(uptime)), late.nextDue(uptime));
+        return Math.min(ofVisits, Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
+    }
+
+    /** Emits the records for the history that say how long the open visits of replays have lasted so far. */
+    public void recordOpenVisits() {
+        replayed.recordOpenVisits();
     }
 
     private boolean isHeard() {
@@ -260,7 +307,12 @@ public final class EntityTrack {
     }
 
     public boolean hasChanged() {
-        return changed || live.hasChanged() || replayed.hasChanged() || silence.hasChanged() || alarms.hasChanged();
+        return changed
+                || live.hasChanged()
+                || late.hasChanged()
+                || replayed.hasChanged()
+                || silence.hasChanged()
+                || alarms.hasChanged();
     }
 
     /** Returns the events that the changes to this working copy have caused, in the order in which to publish them. */
@@ -288,7 +340,8 @@ public final class EntityTrack {
                 live.fixTopic(),
                 silence.liveTopics(),
                 replayed.toRecords(),
-                alarms.toRecords());
+                alarms.toRecords(),
+                late.toRecords());
     }
 
     /** Returns the tracks whose visits {@link #toLatestState} lists for a record. */

@@ -1,7 +1,10 @@
 package io.hereabouts.tracker.geofence;
 
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.schemas.avro.CollectionVisit;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,22 @@ public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> 
         }
         MovingGeofences moved = moving.collection(collection);
         return moved == null || moved.isRemoved(geofence) ? null : Map.of();
+    }
+
+    /**
+     * Returns a visit for each geofence of a collection that covers a location, or null unless the collection has fixed
+     * geofences and is resolved.
+     */
+    public @Nullable List<CollectionVisit> visitsAt(String collection, Location location) {
+        GeofenceCollection fixed = collections.get(collection);
+        return fixed == null
+                ? null
+                : fixed.candidates(null, location).stream()
+                        .distinct()
+                        .filter(member -> member.area().covers(location))
+                        .map(member -> new CollectionVisit(
+                                member.id(), /* since= */ 0L, /* millis= */ 0L, member.properties()))
+                        .toList();
     }
 
     /**

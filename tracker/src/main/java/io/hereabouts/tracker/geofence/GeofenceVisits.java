@@ -80,6 +80,18 @@ public final class GeofenceVisits {
         return new GeofenceVisits(entity, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events);
     }
 
+    /** Returns the same rules with an empty list of events. */
+    GeofenceVisits withOwnEvents() {
+        return new GeofenceVisits(entity, isReplayed, now, new ArrayList<>());
+    }
+
+    /** Converts a stored fix back, so that it can be tested later. */
+    Fix fixAt(StateFix stored, long appendedAt) {
+        long time = stored.getTime();
+        return new Fix(
+                entity, locationOf(stored), stored.getAccuracy(), time, time, !isReplayed, /* offset= */ 0, appendedAt);
+    }
+
     boolean isReplayed() {
         return isReplayed;
     }
@@ -152,7 +164,7 @@ public final class GeofenceVisits {
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
-        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after);
+        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after, null);
     }
 
     /**
@@ -201,7 +213,8 @@ public final class GeofenceVisits {
                 topic,
                 isReplayed ? NO_TIMER : now,
                 detects(collection, Event.EXIT),
-                track == null ? List.of() : track.getVisits());
+                track == null ? List.of() : track.getVisits(),
+                null);
     }
 
     /** Applies the entity's latest fix, which does not match the collection's topic filter, and emits its events. */
@@ -294,11 +307,16 @@ public final class GeofenceVisits {
         return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);
     }
 
-    /** Ends the visits of a forgotten entity in the history, at the time of its latest fix. */
-    public void exitForgotten(CollectionTrack track, StateFix latest) {
+    /** Ends the visits of a track only in the history, at the time of the entity's latest fix. */
+    public void exitInHistory(CollectionTrack track, StateFix latest) {
         for (CollectionVisit visit : track.getVisits()) {
-            emit(Event.EXIT, /* isDetected= */ false, track.getCollection(), visit, latest.getTime(), track.getFix())
-                    .put(TrackerEvent.REASON, TrackerEvent.FORGOTTEN);
+            var unused = emit(
+                    Event.EXIT,
+                    /* isDetected= */ false,
+                    track.getCollection(),
+                    visit,
+                    latest.getTime(),
+                    track.getFix());
         }
     }
 
@@ -395,6 +413,11 @@ public final class GeofenceVisits {
                 track.getTopic(),
                 track.getTimerStart(),
                 track.getDetectsExit(),
-                visits);
+                visits,
+                track.getUnconfirmed());
+    }
+
+    static CollectionTrack withUnconfirmed(CollectionTrack track, @Nullable StateFix fix) {
+        return CollectionTrack.newBuilder(track).setUnconfirmed(fix).build();
     }
 }

@@ -47,7 +47,7 @@ public final class MovingEntities {
     /**
      * The limits for all collections together.
      *
-     * @param positions the positions of all geofences, of about 50 bytes each; at least twice {@code geofences}
+     * @param positions the positions of all geofences, of about 90 bytes each; at least twice {@code geofences}
      * @param timeout how long a task waits for positions. The task's transaction is open meanwhile, and Kafka aborts it
      *     after 10 s.
      */

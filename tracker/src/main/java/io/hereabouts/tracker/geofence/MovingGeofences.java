@@ -111,7 +111,7 @@ public final class MovingGeofences {
             trail = null;
         }
         Position before = trail == null ? null : trail.last();
-        LastFix last = before == null ? LastFix.NONE : new LastFix(before.lon(), before.lat(), before.time());
+        LastFix last = before == null ? LastFix.NONE : before.toFix();
         if (last.isNewerThan(fix)) {
             return false;
         }
@@ -121,7 +121,13 @@ public final class MovingGeofences {
             return false;
         }
         LastFix next = last.advance(fix);
-        Position position = new Position(next.lon(), next.lat(), next.time(), appendedAt);
+        LastFix previous = null;
+        if (before != null && before.time() == next.time()) {
+            previous = before.previous();
+        } else if (before != null && before.time() < next.time() && entities.isRecent(before, next.time())) {
+            previous = last;
+        }
+        Position position = new Position(next.lon(), next.lat(), next.time(), appendedAt, previous);
         boolean isAdded =
                 trail == null ? trails.put(fix.thing(), new Trail(fix.thing(), position)) == null : trail.add(position);
         moves.incrementAndGet();
@@ -195,6 +201,11 @@ public final class MovingGeofences {
                 continue;
             }
             Envelope center = new Envelope(position.lon(), position.lon(), position.lat(), position.lat());
+            LastFix previous = position.previous();
+            // A fix can be tested against any point since the previous position, unless the antimeridian is between.
+            if (previous != null && Math.abs(previous.lon() - position.lon()) < 180) {
+                center.expandToInclude(previous.lon(), previous.lat());
+            }
             for (Envelope box : NearBoxes.around(center, metres)) {
                 if (!boxes.isEmpty() && boxes.get(boxes.size() - 1).intersects(box)) {
                     boxes.get(boxes.size() - 1).expandToInclude(box);

@@ -4,6 +4,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
@@ -30,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Updates the visits of one entity to the {@link MovingGeofences} of one collection. It freezes the few geofences that
  * matter into a {@link GeofenceCollection}, and leaves the decisions to {@link GeofenceVisits}, so the rules are those
- * of fixed geofences. There are two differences:
+ * of fixed geofences. There are three differences:
  *
  * <ul>
  *   <li>A geofence that moves causes no event by itself. Only a fix of the entity begins a visit.
  *   <li>A visit whose geofence has no recent position rests, until that position is renewed or a timer ends the visit.
+ *   <li>The entity and a geofence are compared at the same time, whichever of their fixes has arrived first.
  * </ul>
  *
  * <p>A fix or a timer uses the positions as of its own time. An instance serves one call. Times are epoch milliseconds.
@@ -52,8 +54,38 @@ final class MovingVisits {
 
     private static final long STEPS_PER_CANDIDATE = 20;
 
+    /** The part of its last leg by which an entity is taken back. It exceeds 1 because reporting intervals vary. */
+    private static final double MAX_LEG_FRACTION = 1.25;
+
+    /** The meters by which a geofence must have moved to count as moving, and not as standing with a noisy position. */
+    private static final double MIN_MOVEMENT = 20;
+
     private static final String CROWDED = "events, because one fix can be in or cross only " + MAX_VISITS
             + " of its geofences, and be tested against about 10,000; reduce 'distance'";
+
+    /** The way of the entity from its previous fix, which can be {@link LastFix#NONE}, to its newest fix. */
+    private record Leg(LastFix from, LastFix to) {
+
+        /**
+         * Returns the center with which the newest fix must be compared, so that both are of the same time. A geofence
+         * with a newer position is taken back to the time of the fix. If the fix is newer, the geofence is moved along
+         * with the entity, which keeps the distance that they had at the time of the geofence's position.
+         *
+         * @param isVisited whether the entity is inside. A standing geofence is entered at once, but it is left only if
+         *     it cannot have followed.
+         */
+        Position align(Position center, boolean isVisited) {
+            if (center.time() > to.time()) {
+                return center.backAt(to.time());
+            }
+            double fraction = (to.time() - center.time()) / (double) (to.time() - from.time());
+            boolean mayFollow = !from.equals(LastFix.NONE)
+                    && fraction > 0
+                    && ((isVisited && fraction <= 1)
+                            || (fraction <= MAX_LEG_FRACTION && center.hasMoved(MIN_MOVEMENT)));
+            return mayFollow ? center.shifted(fraction, from, to) : center;
+        }
+    }
 
     private final MovingEntities entities;
     private final MovingGeofences geofences;
@@ -101,12 +133,14 @@ final class MovingVisits {
      */
     CollectionTrack afterFix(@Nullable CollectionTrack track, Fix fix, String topic, long appendedAt, StateFix latest) {
         List<CollectionVisit> resting = new ArrayList<>();
-        CollectionTrack tested = track == null ? null : freezeVisited(track, appendedAt, resting);
+        Leg leg =
+                new Leg(GeofenceVisits.lastFix(track == null ? null : track.getFix()), GeofenceVisits.lastFix(latest));
+        CollectionTrack tested = track == null ? null : freezeVisited(track, leg, appendedAt, resting);
         Location origin = track != null && geofences.rule().detection().events().contains(Event.CROSS)
                 ? GeofenceVisits.lastFix(track.getFix()).origin(fix)
                 : null;
         try {
-            freezeMet(fix, origin, appendedAt, resting);
+            freezeMet(fix, leg, origin, resting);
         } catch (TooComplexException e) {
             geofences.omit(CROWDED);
         }
@@ -151,7 +185,7 @@ final class MovingVisits {
 
     private long dwellDue(CollectionTrack track, CollectionVisit visit, StateFix latest, Uptime uptime) {
         long due = GeofenceVisits.due(geofences.rule(), track, visit, uptime);
-        return due > uptime.until() || isAt(visit.getGeofence(), latest, due, uptime) ? due : Uptime.NEVER;
+        return due > uptime.until() || isAt(track, visit.getGeofence(), latest, due, uptime) ? due : Uptime.NEVER;
     }
 
     /**
@@ -159,7 +193,8 @@ final class MovingVisits {
      * because it ends only with the entity's next fix, or with a timer. A timer that fires very late is decided by the
      * oldest positions that are still known, so that it is not lost.
      */
-    boolean isAt(String geofence, StateFix fix, long time, Uptime uptime) {
+    boolean isAt(@Nullable CollectionTrack track, String geofence, StateFix fix, long time, Uptime uptime) {
+        boolean isTested = track != null && track.getFix().equals(fix);
         long known = Math.max(time, entities.horizon());
         return entities.awaitPositions(known)
                 && freeze(
@@ -167,7 +202,7 @@ final class MovingVisits {
                         known,
                         position -> !position.isForgotten()
                                 && time <= entities.staleAt(position, uptime)
-                                && isNear(fix, position));
+                                && ((isTested && position.time() < fix.getTime()) || isNear(fix, position)));
     }
 
     private boolean isNear(StateFix fix, Position position) {
@@ -214,10 +249,11 @@ final class MovingVisits {
      *
      * @param resting receives the other visits
      */
-    private CollectionTrack freezeVisited(CollectionTrack track, long time, List<CollectionVisit> resting) {
+    private CollectionTrack freezeVisited(CollectionTrack track, Leg leg, long time, List<CollectionVisit> resting) {
         List<CollectionVisit> passed = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
             boolean isRecent = freeze(visit.getGeofence(), time, position -> entities.isRecent(position, time));
+            frozen.computeIfPresent(visit.getGeofence(), (id, position) -> leg.align(position, /* isVisited= */ true));
             (isRecent ? passed : resting).add(visit);
         }
         return resting.isEmpty() ? track : GeofenceVisits.withVisits(track, passed);
@@ -229,12 +265,14 @@ final class MovingVisits {
      * @param origin the start of that line; null if crossings are not detected
      * @throws TooComplexException if the search has ended early, because it has reached a limit
      */
-    private void freezeMet(Fix fix, @Nullable Location origin, long time, List<CollectionVisit> resting) {
+    private void freezeMet(Fix fix, Leg leg, @Nullable Location origin, List<CollectionVisit> resting) {
+        long time = fix.appendedAt();
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(SEARCH_STEPS, CROWDED);
         Function<Predicate<Circle>, Consumer<Trail>> freezeIf = isMet -> trail -> {
             budget.spend(STEPS_PER_CANDIDATE);
             boolean isNew = !trail.entity().equals(fix.thing()) && !frozen.containsKey(trail.entity());
-            Position position = isNew ? trail.at(time) : null;
+            Position reported = isNew ? trail.at(time) : null;
+            Position position = reported == null ? null : leg.align(reported, /* isVisited= */ false);
             if (position != null
                     && entities.isRecent(position, time)
                     && isMet.test(geofences.circleAround(position))
@@ -247,7 +285,13 @@ final class MovingVisits {
         };
         Location location = fix.location();
         PackedFenceIndex<Trail> index = geofences.indexAt(time);
-        index.forEachCandidate(location, freezeIf.apply(circle -> circle.covers(location, budget)));
+        Consumer<Trail> freezeIfCovering = freezeIf.apply(circle -> circle.covers(location, budget));
+        index.forEachCandidate(location, freezeIfCovering);
+        Location previous = leg.from.origin(fix);
+        if (previous != null && previous.distance(location) > MIN_MOVEMENT) {
+            // A geofence that moves along, and has not reported yet, was last seen on the entity's way.
+            index.forEachCandidate(previous, location, freezeIfCovering);
+        }
         if (origin != null) {
             index.forEachCandidate(
                     origin,

@@ -5,7 +5,6 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.ReplayedSpans;
-import io.hereabouts.tracker.message.Report;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,8 @@ public final class ReplayedTrips {
     private static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
             ReplayedTrip::getSince,
             trip -> trip.getFix().getTime(),
-            (trip, since) -> new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks()));
+            (trip, since) ->
+                    new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks(), trip.getRecorded()));
 
     private final CollectionRules rules;
     private final GeofenceVisits visits;
@@ -39,8 +39,7 @@ public final class ReplayedTrips {
      * @return false if the fix was ignored, because its time has already been replayed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, Report report) {
-        String topic = report.topic();
+    public boolean apply(Fix reported, String topic) {
         StateFix fix = GeofenceVisits.stateAfter(null, reported);
         int index = SPANS.indexAt(trips, fix.getTime());
         ReplayedTrip before = index < 0 ? null : trips.get(index);
@@ -48,8 +47,8 @@ public final class ReplayedTrips {
             return false;
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        var unused = trip.apply(reported, report);
-        SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks()));
+        var unused = trip.apply(reported, topic);
+        SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false));
         changed = true;
         return true;
     }
@@ -76,9 +75,29 @@ public final class ReplayedTrips {
             trip.reconcile();
             trips.set(
                     trips.size() - 1,
-                    new ReplayedTrip(newest.getSince(), newest.getFix(), newest.getFixTopic(), trip.tracks()));
+                    new ReplayedTrip(
+                            newest.getSince(),
+                            newest.getFix(),
+                            newest.getFixTopic(),
+                            trip.tracks(),
+                            newest.getRecorded() && !trip.hasChanged()));
             changed |= trip.hasChanged();
         }
+    }
+
+    /**
+     * Tells the history that the open visits last until the last fix of their trip, because a replay can end anywhere. A
+     * later fix or exit extends such a visit.
+     */
+    public void recordOpenVisits() {
+        trips.replaceAll(trip -> {
+            if (trip.getRecorded()) {
+                return trip;
+            }
+            trip.getTracks().forEach(track -> visits.exitInHistory(track, trip.getFix()));
+            return new ReplayedTrip(
+                    trip.getSince(), trip.getFix(), trip.getFixTopic(), trip.getTracks(), /* recorded= */ true);
+        });
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.geofence;
 
+import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.geofence.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +19,16 @@ final class Trail {
      *
      * @param time the fix's own time, from which its age is counted
      * @param since when Kafka stored the fix
+     * @param previous the fix from which the entity has come; null if there is none
      */
-    record Position(double lon, double lat, long time, long since) {
+    record Position(double lon, double lat, long time, long since, @Nullable LastFix previous) {
 
         /** A time that is never recent, and before which no fix is late. */
         private static final long NO_FIX = Long.MIN_VALUE / 4;
 
         /** Returns the position of an entity that was forgotten at the given time. */
         static Position forgotten(long since) {
-            return new Position(0, 0, NO_FIX, since);
+            return new Position(0, 0, NO_FIX, since, null);
         }
 
         boolean isForgotten() {
@@ -35,6 +37,34 @@ final class Trail {
 
         Location location() {
             return new Location(lon, lat);
+        }
+
+        /** Returns whether the entity has moved by more than the given meters since its previous fix. */
+        boolean hasMoved(double meters) {
+            return previous != null && location().distance(new Location(previous.lon(), previous.lat())) > meters;
+        }
+
+        /** Returns this position, moved by a fraction of the way from one fix to another. */
+        Position shifted(double fraction, LastFix from, LastFix to) {
+            double east = Math.IEEEremainder(to.lon() - from.lon(), 360);
+            double north = to.lat() - from.lat();
+            return new Position(
+                    Math.IEEEremainder(lon + fraction * east, 360),
+                    Math.max(-90, Math.min(90, lat + fraction * north)),
+                    time,
+                    since,
+                    previous);
+        }
+
+        /** Returns where the entity was at an earlier time, on the straight line from its previous fix. */
+        Position backAt(long earlier) {
+            return previous == null
+                    ? this
+                    : shifted(Math.min(1, (time - earlier) / (double) (time - previous.time())), toFix(), previous);
+        }
+
+        LastFix toFix() {
+            return new LastFix(lon, lat, time);
         }
     }
 
@@ -57,7 +87,9 @@ final class Trail {
             return positions.add(position);
         }
         // The new position counts from the earlier time, so that no later lookup goes back to the position before.
-        positions.set(positions.size() - 1, new Position(position.lon, position.lat, position.time, since));
+        positions.set(
+                positions.size() - 1,
+                new Position(position.lon, position.lat, position.time, since, position.previous));
         return false;
     }
 

@@ -2,17 +2,19 @@ package io.hereabouts.tracker.geofence;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
+import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
-import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +31,10 @@ public final class Trip {
 
     private static final Logger LOG = LoggerFactory.getLogger(Trip.class);
 
-    /** The order of events with the same cause, so that an entity leaves one place before it enters another. */
-    private static final Comparator<TrackerEvent> EXITS_FIRST =
-            Comparator.comparing(event -> Event.parse(event.name()));
+    /** The order of the events of each fix, so that an entity leaves one place before it enters another. */
+    private static final Comparator<TrackerEvent> EXITS_FIRST = Comparator.<TrackerEvent>comparingLong(
+                    event -> Objects.requireNonNull(event.fix()).getTime())
+            .thenComparing(event -> Event.parse(event.name()));
 
     private final CollectionRules rules;
     private final GeofenceVisits visits;
@@ -95,8 +98,7 @@ public final class Trip {
      * @return false if the fix is late, so that the trip's last fix has not changed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, Report report) {
-        String topic = report.topic();
+    public boolean apply(Fix reported, String topic) {
         StateFix latest = GeofenceVisits.stateAfter(fix, reported);
         boolean isLate = false;
         if (fix != null && latest.getTime() < fix.getTime()) {
@@ -109,23 +111,97 @@ public final class Trip {
         changed = true;
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
-            MovingVisits moving = movingVisits(rule.name());
-            if (moving != null && !isLate && moving.takesPart(reported, topic, report.appendedAt(), latest)) {
-                put(moving.afterFix(trackOf(rule), reported, topic, report.appendedAt(), latest));
-            }
-            GeofenceCollection collection = rules.collections().get(rule.name());
-            if (collection == null) {
-                continue;
-            }
-            CollectionTrack track = trackOf(rule);
-            if (collection.rule().topic().matches(topic)) {
-                put(visits.afterFix(collection, track, reported, topic, report.appendedAt(), latest));
-            } else if (track != null && !isLate) {
-                put(visits.afterFixOnOtherTopic(collection, track, latest));
+            if (isLate || checkSpeed(rule, reported, topic, latest)) {
+                test(rule, reported, topic, latest, isLate);
             }
         }
         sortEventsFrom(firstEvent);
         return !isLate;
+    }
+
+    private void test(CollectionRule rule, Fix reported, String topic, StateFix latest, boolean isLate) {
+        MovingVisits moving = movingVisits(rule.name());
+        if (moving != null && !isLate && moving.takesPart(reported, topic, reported.appendedAt(), latest)) {
+            put(moving.afterFix(trackOf(rule.name()), reported, topic, reported.appendedAt(), latest));
+        }
+        GeofenceCollection collection = rules.collections().get(rule.name());
+        if (collection == null) {
+            return;
+        }
+        CollectionTrack track = trackOf(rule.name());
+        if (collection.rule().topic().matches(topic)) {
+            put(visits.afterFix(collection, track, reported, topic, reported.appendedAt(), latest));
+        } else if (track != null && !isLate) {
+            put(visits.afterFixOnOtherTopic(collection, track, latest));
+        }
+    }
+
+    /**
+     * Returns whether a collection accepts the newest fix. A fix that implies an impossible speed is held back. If the
+     * next fix confirms it, by being plausible only from there, this method applies the held fix first.
+     */
+    private boolean checkSpeed(CollectionRule rule, Fix reported, String topic, StateFix latest) {
+        CollectionTrack track = trackOf(rule.name());
+        if (track == null) {
+            return true;
+        }
+        StateFix held = track.getUnconfirmed();
+        boolean isJump = isJump(rule, track.getFix(), latest);
+        boolean isConfirmed =
+                isJump && held != null && held.getTime() < latest.getTime() && !isJump(rule, held, latest);
+        if (isJump || held != null) {
+            put(GeofenceVisits.withUnconfirmed(track, isJump && !isConfirmed ? latest : null));
+        }
+        if (isConfirmed) {
+            StateFix first = Objects.requireNonNull(held);
+            test(rule, visits.fixAt(first, reported.appendedAt()), topic, first, /* isLate= */ false);
+        }
+        return !isJump || isConfirmed;
+    }
+
+    private static boolean isJump(CollectionRule rule, StateFix from, StateFix to) {
+        if (Double.isInfinite(rule.maxSpeed())) {
+            return false;
+        }
+        double meters = GeofenceVisits.locationOf(from).distance(GeofenceVisits.locationOf(to))
+                - from.getAccuracy()
+                - to.getAccuracy();
+        // Many devices report whole seconds, so two fixes with the same time can be almost a second apart.
+        double hours = Math.max(to.getTime() - from.getTime(), 1_000) / 3_600_000.0;
+        return meters / 1_000 > rule.maxSpeed() * hours;
+    }
+
+    /** Returns whether a collection has tested a fix of this trip that is not older than the given time. */
+    boolean hasReached(String collection, long time) {
+        CollectionTrack track = trackOf(collection);
+        return track != null && track.getFix().getTime() >= time;
+    }
+
+    /**
+     * Corrects the start of an open visit after a late event, as the history does. No visit begins or ends.
+     *
+     * @param until the time of the next fix after the event
+     */
+    void correct(TrackerEvent late, long until) {
+        CollectionTrack track = Objects.requireNonNull(trackOf(late.collection()));
+        List<CollectionVisit> corrected = new ArrayList<>(track.getVisits());
+        corrected.replaceAll(
+                visit -> visit.getGeofence().equals(late.geofence()) ? corrected(visit, late, until) : visit);
+        put(GeofenceVisits.withVisits(track, corrected));
+    }
+
+    private static CollectionVisit corrected(CollectionVisit visit, TrackerEvent late, long until) {
+        Event event = Event.parse(late.name());
+        boolean includesEvent = visit.getSince() <= late.time();
+        CollectionVisit.Builder copy = CollectionVisit.newBuilder(visit);
+        if (event == Event.ENTER && visit.getSince() == until) {
+            copy.setSince(late.time());
+        } else if (event == Event.EXIT && includesEvent) {
+            copy.setSince(until).setMillis(0);
+        } else if (event == Event.DWELL && includesEvent) {
+            copy.setMillis(Visit.DWELT);
+        }
+        return copy.build();
     }
 
     /**
@@ -150,8 +226,9 @@ public final class Trip {
         sortEventsFrom(firstEvent);
     }
 
-    private void reconcile(GeofenceCollection collection, StateFix last) {
-        CollectionTrack stored = trackOf(collection.rule());
+    private void reconcile(GeofenceCollection collection, StateFix newest) {
+        CollectionTrack stored = trackOf(collection.rule().name());
+        StateFix last = stored == null || stored.getUnconfirmed() == null ? newest : stored.getFix();
         CollectionTrack track = stored;
         if (fixTopic != null && collection.rule().topic().matches(fixTopic)) {
             track = visits.withFix(collection, stored, last, fixTopic);
@@ -193,7 +270,7 @@ public final class Trip {
         MovingVisits moving = movingVisits(collection);
         return moving == null
                 ? rules.collections().containsKey(collection)
-                : fix != null && moving.isAt(geofence, fix, time, uptime);
+                : fix != null && moving.isAt(trackOf(collection), geofence, fix, time, uptime);
     }
 
     /** Ends the visits to moving geofences whose positions were stale by the end of the uptime. */
@@ -233,9 +310,9 @@ public final class Trip {
         return next;
     }
 
-    private @Nullable CollectionTrack trackOf(CollectionRule rule) {
+    private @Nullable CollectionTrack trackOf(String collection) {
         for (CollectionTrack track : tracks) {
-            if (track.getCollection().equals(rule.name())) {
+            if (track.getCollection().equals(collection)) {
                 return track;
             }
         }

@@ -10,6 +10,8 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,15 @@ public final class MessageContent {
     private static final String PAYLOAD = "payload";
 
     private final Report report;
+    private final Supplier<Map<String, String>> entityProperties;
     private AlarmCondition.@Nullable Input input;
     private int copiedBytes;
     private long storedBytes;
 
-    public MessageContent(Report report) {
+    /** Creates the content of a publication, whose entity has the supplied properties in the world model. */
+    public MessageContent(Report report, Supplier<Map<String, String>> entityProperties) {
         this.report = report;
+        this.entityProperties = entityProperties;
     }
 
     public Report report() {
@@ -52,7 +57,12 @@ public final class MessageContent {
         if (input == null) {
             Publication message = report.publication();
             input = new AlarmCondition.Input(
-                    message.getTopic(), report.entity(), message.getUserProperties(), message.getPayload());
+                    message.getTopic(),
+                    report.entity(),
+                    message.getUserProperties(),
+                    message.getPayload(),
+                    report.reading().time(),
+                    entityProperties);
         }
         return input;
     }
@@ -83,7 +93,7 @@ public final class MessageContent {
 
     /** Adds a result of {@link #payloadToStore} to an event, as {@link #addPayloadTo(TrackerEvent)} does. */
     public static void addPayloadTo(TrackerEvent event, ByteBuffer payload) {
-        addPayloadTo(event, payload, new AlarmCondition.Input("", "", List.of(), payload));
+        addPayloadTo(event, payload, new AlarmCondition.Input("", "", List.of(), payload, /* time= */ 0, Map::of));
     }
 
     private static void addPayloadTo(TrackerEvent event, ByteBuffer payload, AlarmCondition.Input parsed) {

@@ -4,10 +4,11 @@ package io.hereabouts.tracker.message;
 public enum Outcome {
     APPLIED,
     /**
-     * The publication was applied, but its fix was ignored because the entity has a newer one, or because the same
-     * time has already been replayed.
+     * The publication was applied, but the entity has a newer fix, or the time of the fix has already been replayed.
      */
     LATE,
+    /** The publication is a duplicate of the last reading on its topic name, and counts only as a sign of life. */
+    DUPLICATE,
     /** The publication is marked as replayed, and was applied without affecting timers or live data. */
     REPLAYED,
     /** The publication names no entity, so there is no state that it could change. */

@@ -2,12 +2,12 @@ package io.hereabouts.tracker.message;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.WillHeader;
-import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.Fixes;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -21,21 +21,12 @@ import org.jspecify.annotations.Nullable;
  * milliseconds.
  *
  * @param fix the location and time that the publication reports; null if it has no location
- * @param eventTime the event time of the publication; see {@link EventTimeProperty#timeOf}
  * @param appendedAt the time at which Kafka stored the publication
- * @param isLive false if the publication is marked as replayed
  * @param isWill whether the publication is the will of the entity's client
  * @param isForAlarms false if alarms must ignore the publication
  */
 public record Report(
-        String entity,
-        Publication publication,
-        @Nullable Fix fix,
-        long eventTime,
-        long appendedAt,
-        boolean isLive,
-        boolean isWill,
-        boolean isForAlarms) {
+        String entity, Reading reading, @Nullable Fix fix, long appendedAt, boolean isWill, boolean isForAlarms) {
 
     /**
      * Decodes a record of the Kafka topic {@code publications}.
@@ -51,11 +42,9 @@ public record Report(
             Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
             return new Report(
                     entity,
-                    publication,
+                    Reading.of(publication, names, appendedAt),
                     fix,
-                    EventTimeProperty.timeOf(publication, names),
                     appendedAt,
-                    !ReplayedProperty.isIn(publication, names),
                     WillHeader.isIn(headers),
                     /* isForAlarms= */ true);
         } catch (IllegalArgumentException e) {
@@ -63,8 +52,25 @@ public record Report(
         }
     }
 
+    public Publication publication() {
+        return reading.publication();
+    }
+
     public String topic() {
-        return publication.getTopic();
+        return publication().getTopic();
+    }
+
+    public boolean isLive() {
+        return reading.isLive();
+    }
+
+    /**
+     * Returns the {@link MessageTime} of the publication.
+     *
+     * @param last the time of the message with which it is compared; 0 if there is none
+     */
+    public long timeAfter(long last) {
+        return MessageTime.of(reading.time(), appendedAt, isLive(), last);
     }
 
     /** Returns whether the publication asks the tracker to delete the state of the entity. */
@@ -83,11 +89,11 @@ public record Report(
     public boolean changesState() {
         return !TrackerTopics.isEvent(topic())
                 && !topic().startsWith(TrackerTopics.DOCTOR)
-                && publication.getGeofence() == null;
+                && publication().getGeofence() == null;
     }
 
     /** Returns this report without the parts that can make an entity's state too large. */
     public Report withoutFixAndAlarms() {
-        return new Report(entity, publication, null, eventTime, appendedAt, isLive, isWill, /* isForAlarms= */ false);
+        return new Report(entity, reading, null, appendedAt, isWill, /* isForAlarms= */ false);
     }
 }

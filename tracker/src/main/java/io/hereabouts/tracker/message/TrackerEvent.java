@@ -33,7 +33,6 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
     public static final String CHANGED = "changed";
     public static final String REMOVED = "removed";
     public static final String STALE = "stale";
-    public static final String FORGOTTEN = "forgotten";
 
     /** The member of the payload that is true if a replayed fix has caused the event. */
     public static final String REPLAYED = "replayed";
@@ -97,10 +96,32 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
         return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
     }
 
-    /** Returns this enter or exit with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */
+    /** Returns this event with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */
     public TrackerEvent onlyForHistory() {
-        return new TrackerEvent(
-                name, TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length()), time, fix, payload);
+        return isPublished()
+                ? new TrackerEvent(
+                        name, TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length()), time, fix, payload)
+                : this;
+    }
+
+    /**
+     * Marks this event as late, and returns it.
+     *
+     * @param until the time of the next message, which had already arrived
+     */
+    TrackerEvent markLate(long until) {
+        payload.put("late", true).put("until", Timestamps.format(until));
+        return this;
+    }
+
+    /** Returns the entity id of the event's geofence; empty if it has none. */
+    public String geofence() {
+        return payload.path("geofence").asText();
+    }
+
+    /** Returns the name of the geofence's collection; empty if the event has no geofence. */
+    public String collection() {
+        return payload.path("collection").asText();
     }
 
     public boolean isPublished() {

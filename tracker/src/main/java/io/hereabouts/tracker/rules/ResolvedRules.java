@@ -1,6 +1,7 @@
 package io.hereabouts.tracker.rules;
 
 import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.alarm.WorldEntities;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import java.util.Map;
 import java.util.Set;
@@ -12,11 +13,16 @@ import java.util.Set;
  * @param members the entity ids of each silence rule with {@code entities}, by its name. A rule is missing until it has
  *     been resolved once.
  * @param alarms the alarms by name, in the order of the document
+ * @param world what the alarms need to know about entities, which always follows the newest world version
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences or a silence rule's members
  */
 public record ResolvedRules(
-        CollectionRules geofences, Map<String, Set<String>> members, Map<String, Alarm> alarms, long epoch) {
+        CollectionRules geofences,
+        Map<String, Set<String>> members,
+        Map<String, Alarm> alarms,
+        WorldEntities world,
+        long epoch) {
 
     /** Returns whether an entity is among the {@code entities} of a silence rule. */
     public boolean isMember(String entity) {

@@ -8,6 +8,7 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.alarm.WorldEntities;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceCollection;
 import io.hereabouts.tracker.geofence.MovingEntities;
@@ -50,6 +51,7 @@ public final class RuleResolver {
     }
 
     private final WorldModel world;
+    private final WorldEntities entities;
     private final MovingEntities.Source positions;
     private final Neighborhoods<GeofenceCollection> collections;
     private final Neighborhoods<Set<String>> silenceRules;
@@ -68,6 +70,7 @@ public final class RuleResolver {
     public RuleResolver(
             WorldModel world, MovingEntities.Source positions, int maxGeofences, Predicate<RuleSet> isSuperseded) {
         this.world = world;
+        this.entities = new WorldEntities(world);
         this.positions = positions;
         this.collections = new Neighborhoods<>(world, "collections", "geofences", maxGeofences);
         this.silenceRules = new Neighborhoods<>(world, "silence", "entities", maxGeofences);
@@ -111,6 +114,7 @@ public final class RuleResolver {
             worldVersion = world.version();
         }
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
+        changes.forEach(entities::onChange);
         if (!collections.update(fixedCollectionsOf(document), changes, () -> isSuperseded.test(document))
                 || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))) {
             return false;
@@ -130,7 +134,7 @@ public final class RuleResolver {
         changes.forEach(change -> worldVersion = change.version());
         updateProblems(moving);
         rules = new ResolvedRules(
-                new CollectionRules(document, geofences, moving), members, alarmsOf(document, before), epoch);
+                new CollectionRules(document, geofences, moving), members, alarmsOf(document, before), entities, epoch);
         return true;
     }
 

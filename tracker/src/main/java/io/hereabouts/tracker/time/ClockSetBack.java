@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import java.util.List;
 
 /**
  * The rules for append timestamps that go backward. That happens if the clock of a Kafka broker is set back, or if a
@@ -34,7 +35,8 @@ public final class ClockSetBack {
         }
         // The event time of the publication is a little before its append time.
         long latest = appendedAt - TOLERANCE_MILLIS;
-        TrackedEntity.Builder copy = TrackedEntity.newBuilder(stored).setLastHeard(appendedAt);
+        TrackedEntity.Builder copy =
+                TrackedEntity.newBuilder(stored).setLastHeard(appendedAt).setTripGaps(List.of());
         if (copy.getFix() != null) {
             copy.setFix(notAfter(latest, copy.getFix()));
         }
@@ -50,6 +52,8 @@ public final class ClockSetBack {
                 .build());
         copy.getAlarmTracks().replaceAll(each -> AlarmTrack.newBuilder(each)
                 .setTime(Math.min(each.getTime(), latest))
+                .setTopics(List.of())
+                .setGaps(List.of())
                 .build());
         return copy.build();
     }

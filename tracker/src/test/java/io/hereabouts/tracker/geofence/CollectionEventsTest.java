@@ -179,10 +179,9 @@ class CollectionEventsTest {
     }
 
     @Test
-    void shouldCountOnlyFixesOnTheTopicFilterThatAreNotLate() throws Exception {
+    void shouldCountOnlyFixesOnTheTopicFilter() throws Exception {
         drive(13.41, 52.5);
         tracker.publish("van/7", tracker.fix(13.4, 52.5).setTopic("private/gps"));
-        tracker.publish("van/7", tracker.fix(13.4, 52.5).setEventTime(tracker.now() - 1));
 
         assertThat(tracker.events()).isEmpty();
     }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests collections with moving geofences. Everybody is on the equator, some meters east of 10°. */
 class MovingGeofencesTest {
@@ -98,6 +100,54 @@ class MovingGeofencesTest {
         move("worker/7", 30);
         run(310);
         assertThat(events()).endsWith("worker/7 cleared truck/1 - stale");
+    }
+
+    /**
+     * Lets a truck and a follower drive at 80 km/h, and report the same instants every 10 s.
+     *
+     * @param order for each instant, T if the truck's fix arrives first, and F if the follower's does
+     */
+    private void driveInConvoy(String order, double metresBehind) throws Exception {
+        for (int step = 0; step < order.length(); step++) {
+            Publication.Builder truck = TrackerDriver.dated(fixAt(222.0 * step), tracker.now());
+            Publication.Builder follower = TrackerDriver.dated(fixAt(222.0 * step - metresBehind), tracker.now());
+            boolean isTruckFirst = order.charAt(step) == 'T';
+            tracker.publish(isTruckFirst ? "truck/1" : "trailer", isTruckFirst ? truck : follower);
+            run(1);
+            tracker.publish(isTruckFirst ? "trailer" : "truck/1", isTruckFirst ? follower : truck);
+            run(9);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TFTFTFTF", "TFFFTTFF", "FFFFFFFF"})
+    void shouldKeepATrailerAtItsTractorWhicheverFixArrivesFirst(String order) throws Exception {
+        tracker.useRules(RULES.formatted("") + "alarms: {close: {collection: near, raise: 'true'}}");
+
+        driveInConvoy(order, 10);
+
+        assertThat(events())
+                .map(event -> event.replace(" initial", ""))
+                .containsExactly("trailer enter truck/1 10.0", "trailer raised truck/1 -");
+    }
+
+    @Test
+    void shouldNotTakeAFollowerToBeWhereTheTruckWasOneReportEarlier() throws Exception {
+        driveInConvoy("TTFTFFFT", 222);
+
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void shouldCompareADelayedFixWithWhereTheTruckWasThen() throws Exception {
+        long start = tracker.now();
+        tracker.publish("truck/1", fixAt(0));
+        run(10);
+        move("truck/1", 400);
+
+        tracker.publish("trailer", TrackerDriver.dated(fixAt(190), start + 5_000));
+
+        assertThat(events()).containsExactly("trailer enter truck/1 10.0 initial");
     }
 
     @Test

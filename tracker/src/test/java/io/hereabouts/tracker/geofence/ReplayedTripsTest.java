@@ -10,6 +10,7 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.TrackerDriver;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,6 +92,19 @@ class ReplayedTripsTest {
                         "replayed exit site/depot 2024-05-01T08:01:00Z",
                         "replayed enter site/customer 2024-05-01T08:02:00Z");
         assertThat(van()).isEqualTo(parked);
+    }
+
+    @Test
+    void shouldTellTheHistoryThatAnOpenVisitLastsUntilTheLastFix() throws Exception {
+        replay("", "2024-05-01", ROAD, DEPOT, DEPOT, DEPOT);
+
+        van();
+
+        List<Publication> records = tracker.eventRecords();
+        Publication last = records.get(records.size() - 1);
+        assertThat(last.getTopic()).isEqualTo(TrackerTopics.VISITS + "sites/exit/site/depot");
+        assertThat(payload(last).path("time").asText()).isEqualTo("2024-05-01T08:03:00Z");
+        assertThat(van().getGeofences()).hasSize(1);
     }
 
     @Test

@@ -116,6 +116,13 @@ const COLLECTION_DETAILS = [
         hint: 'This margin absorbs GPS noise.',
         isRare: true,
     },
+    {
+        name: 'max-speed',
+        label: 'Highest possible speed, in km/h',
+        type: 'number',
+        hint: 'A fix that implies a higher speed counts only if the next fix confirms it.',
+        isRare: true,
+    },
 ];
 
 const FORMATS = {

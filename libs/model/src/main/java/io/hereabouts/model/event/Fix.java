@@ -7,7 +7,7 @@ import io.hereabouts.model.geofence.Location;
  *
  * @param thing the entity id or, without an entity, U+0000 followed by the publisher's client id
  * @param accuracy the accuracy of the location in meters; 0 if it is unknown
- * @param time when the thing was at the location, as the publication reports it; see {@link FixOrder}
+ * @param time when the thing was at the location, as the publication reports it; see {@link MessageTime}
  * @param arrival when an edge received the publication. If the publication did not come over MQTT, or if the edge's
  *     clock is behind, it is when Kafka stored the publication.
  * @param isLive false if the publication is marked as replayed

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position and time of a moving thing's newest fix, with which its next fix is compared. Immutable.
  *
- * @param time the time that {@link FixOrder} has assigned to the fix, in milliseconds since 1970
+ * @param time the time that {@link MessageTime} has assigned to the fix, in milliseconds since 1970
  */
 public record LastFix(double lon, double lat, long time) {
 
@@ -22,7 +22,7 @@ public record LastFix(double lon, double lat, long time) {
      * late if this fix lies in the future, because the system's clock has then been set back.
      */
     public boolean isNewerThan(Fix fix) {
-        return timeOf(fix) < time && !FixOrder.isAhead(time, fix.appendedAt());
+        return timeOf(fix) < time && !MessageTime.isAhead(time, fix.appendedAt());
     }
 
     /**
@@ -45,10 +45,10 @@ public record LastFix(double lon, double lat, long time) {
      */
     public long millisUntil(Fix fix) {
         long millis = timeOf(fix) - time;
-        return millis > FixOrder.MAX_JUMP ? 0 : Math.max(0, millis);
+        return millis > MessageTime.MAX_JUMP ? 0 : Math.max(0, millis);
     }
 
     private long timeOf(Fix fix) {
-        return FixOrder.timeOf(fix.time(), fix.arrival(), fix.isLive(), time);
+        return MessageTime.of(fix.time(), fix.arrival(), fix.isLive(), time);
     }
 }

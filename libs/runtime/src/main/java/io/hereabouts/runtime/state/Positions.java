@@ -1,7 +1,7 @@
 package io.hereabouts.runtime.state;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.event.FixOrder;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -146,7 +146,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
         @Override
         public long oldestNeeded() {
-            return clock.millis() - maxAge.toMillis() - FixOrder.MAX_AHEAD;
+            return clock.millis() - maxAge.toMillis() - MessageTime.MAX_AHEAD;
         }
 
         @Override

@@ -1,10 +1,10 @@
-package io.hereabouts.console.map;
+package io.hereabouts.model.geometry;
 
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.linearref.LengthIndexedLine;
 
-/** Chooses the point at which the map marks an entity. Stateless. */
+/** Chooses the point that stands for an entity, on the map and in alarms. Stateless. */
 public final class MarkerPoint {
 
     private MarkerPoint() {}

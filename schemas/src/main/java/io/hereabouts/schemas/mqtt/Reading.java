@@ -1,0 +1,140 @@
+package io.hereabouts.schemas.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.hereabouts.model.event.MessageTime;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+
+/**
+ * A publication with its time and its identity, as trackers and recorders see it. Entity, topic name, device time and
+ * content identify a reading, however often and by whichever way it arrives. Without a device time, two equal messages
+ * can be two measurements, so only the publication id identifies the reading. Immutable.
+ *
+ * @param time the {@link MessageTime}, in milliseconds since 1970
+ * @param hasDeviceTime false if {@code time} is the time of arrival
+ * @param isLive false if the publication is marked as replayed
+ */
+public record Reading(Publication publication, long time, boolean hasDeviceTime, boolean isLive) {
+
+    private static final HashFunction HASH = Hashing.farmHashFingerprint64();
+
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(64).build())
+            // Devices choose the field names, so Jackson must not keep them in its shared table.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    /**
+     * Determines the time of a publication.
+     *
+     * @param appendedAt the timestamp of its Kafka record, in milliseconds since 1970
+     */
+    public static Reading of(Publication publication, UserPropertyNames names, long appendedAt) {
+        boolean isLive = !ReplayedProperty.isIn(publication, names);
+        OptionalLong fromDevice = EventTimeProperty.deviceTimeOf(publication, names, appendedAt);
+        long reported = fromDevice.orElse(publication.getEventTime());
+        long arrival = arrivalOf(publication, reported, appendedAt);
+        return new Reading(
+                publication,
+                MessageTime.of(reported, arrival, isLive, /* last= */ 0),
+                fromDevice.isPresent() && (!isLive || MessageTime.isPlausible(reported, arrival)),
+                isLive);
+    }
+
+    /**
+     * Returns when a publication arrived. That is when its first edge received it, so that a delay in a field edge or
+     * in Kafka does not change it. The Kafka timestamp stands in if the publication did not come over MQTT, or if the
+     * edge's clock is wrong: it was never set, or the reported time is ahead of the edge's clock but not of Kafka's.
+     */
+    static long arrivalOf(Publication publication, long reported, long appendedAt) {
+        long receivedAt = Math.min(publication.getEventTime(), appendedAt);
+        boolean isEdgeBehind = !MessageTime.isPlausible(receivedAt, appendedAt)
+                || (MessageTime.isAhead(reported, receivedAt) && !MessageTime.isAhead(reported, appendedAt));
+        return publication.getEdge().isEmpty() || isEdgeBehind ? appendedAt : receivedAt;
+    }
+
+    /**
+     * Returns a hash that is the same for all duplicates of this reading, and that distinguishes the readings of one
+     * entity at one time. Takes time in proportion to the payload.
+     */
+    public long identity() {
+        if (!hasDeviceTime) {
+            return HASH.newHasher()
+                    .putLong(time)
+                    .putString(publication.getPublicationId(), UTF_8)
+                    .hash()
+                    .asLong();
+        }
+        Hasher identity = HASH.newHasher(128)
+                .putLong(contentOf(publication.getPayload()))
+                .putString(publication.getTopic(), UTF_8);
+        LonLat at = publication.getLocation();
+        // A location with another time is only the client's last location, which a duplicate need not share.
+        if (at != null && (at.getTime() == null || at.getTime() == time)) {
+            identity.putDouble(at.getLon()).putDouble(at.getLat());
+        }
+        return identity.hash().asLong();
+    }
+
+    /**
+     * Returns a hash of a payload. The spacing of JSON, the order of its members and the notation of its numbers do not
+     * count, because a device's log rarely has the same bytes as its messages.
+     */
+    public static long contentOf(ByteBuffer payload) {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.duplicate().get(bytes);
+        if (bytes.length > 0 && (bytes[0] == '{' || bytes[0] == '[')) {
+            try (JsonParser json = JSON.createParser(bytes)) {
+                long hash = hashOf(json.nextToken(), json);
+                if (json.nextToken() == null) {
+                    return hash;
+                }
+            } catch (IOException e) {
+                // The payload is not JSON, so its bytes count.
+            }
+        }
+        return HASH.hashBytes(bytes).asLong();
+    }
+
+    /** Hashes the JSON value that begins at the parser's current token. */
+    private static long hashOf(JsonToken token, JsonParser json) throws IOException {
+        long hash = 0;
+        switch (token) {
+            case START_OBJECT -> {
+                for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                    hash += combine(HASH.hashString(name, UTF_8).asLong(), hashOf(json.nextToken(), json));
+                }
+            }
+            case START_ARRAY -> {
+                for (JsonToken next = json.nextToken(); next != JsonToken.END_ARRAY; next = json.nextToken()) {
+                    hash = combine(hash, hashOf(next, json));
+                }
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> {
+                // A double would round an id of 16 or more digits.
+                boolean isLongId = token == JsonToken.VALUE_NUMBER_INT && json.getTextLength() > 15;
+                return isLongId
+                        ? HASH.hashString(json.getText(), UTF_8).asLong()
+                        : Double.doubleToLongBits(json.getDoubleValue());
+            }
+            default -> hash = HASH.hashString(json.getText(), UTF_8).asLong();
+        }
+        return combine(token.id(), hash);
+    }
+
+    private static long combine(long first, long second) {
+        return HASH.hashLong(HASH.hashLong(first).asLong() + second).asLong();
+    }
+}

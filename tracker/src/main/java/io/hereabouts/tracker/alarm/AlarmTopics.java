@@ -1,0 +1,101 @@
+package io.hereabouts.tracker.alarm;
+
+import java.util.Objects;
+import com.google.common.hash.Hashing;
+import io.hereabouts.model.event.MessageTime;
+import io.hereabouts.schemas.avro.AlarmTopic;
+import io.hereabouts.tracker.message.Gaps;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topic names on which one rule has recently tested the messages of one entity, as the next message finds them. Each
+ * topic name is a sequence of its own, because it may stand for a sensor of its own. Topic names are stored as hashes,
+ * because they can be long. Times are epoch milliseconds. Immutable.
+ *
+ * @param current the hash of the next message's topic name
+ * @param time the time of that message
+ * @param hasDeviceTime false if that time is only the message's arrival
+ */
+record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasDeviceTime) {
+
+    private static final int MAX_TOPICS = 16;
+
+    /** The number of intervals without a message after which the entity no longer uses a topic name. */
+    private static final int MISSED_INTERVALS = 3;
+
+    static int hashOf(String topic) {
+        return Hashing.murmur3_32_fixed()
+                .hashString(topic, StandardCharsets.UTF_8)
+                .asInt();
+    }
+
+    /**
+     * Returns whether the message is older than the last one on its topic name. A device time and a time of arrival come
+     * from different clocks, so they are compared with a tolerance.
+     */
+    boolean isLate() {
+        AlarmTopic last = find(current);
+        if (last == null) {
+            return false;
+        }
+        long sameClock = hasDeviceTime ? last.getDeviceTime() : last.getArrivalTime();
+        return time < sameClock || MessageTime.isAhead(timeOf(last), time);
+    }
+
+    /** Returns the time of the last message on the current topic name, or {@link Gaps#NO_MESSAGE}. */
+    long lastTime() {
+        AlarmTopic last = find(current);
+        return last == null ? Gaps.NO_MESSAGE : timeOf(last);
+    }
+
+    private static long timeOf(AlarmTopic topic) {
+        return Math.max(topic.getDeviceTime(), topic.getArrivalTime());
+    }
+
+    /** Returns whether the entity has stopped using another topic name, as a bus does when it changes its route. */
+    boolean hasStopped(int other) {
+        AlarmTopic last = find(other);
+        if (last == null) {
+            return true;
+        }
+        long interval = Math.max(last.getInterval(), currentInterval());
+        return interval > 0 && time - timeOf(last) > MISSED_INTERVALS * interval;
+    }
+
+    /** Returns the usual interval on the current topic name. It shrinks only gradually, so that bursts do not count. */
+    private long currentInterval() {
+        AlarmTopic last = find(current);
+        if (last == null) {
+            return 0;
+        }
+        return time > timeOf(last) ? Math.max(time - timeOf(last), last.getInterval() / 2) : last.getInterval();
+    }
+
+    /** Returns the topic names after the message, which must not be late. */
+    List<AlarmTopic> after() {
+        AlarmTopic last = Objects.requireNonNullElseGet(find(current), () -> new AlarmTopic(current, 0L, 0L, 0L));
+        List<AlarmTopic> after = new ArrayList<>(recent);
+        after.removeIf(topic -> topic.getHash() == current);
+        after.add(new AlarmTopic(
+                current,
+                hasDeviceTime ? time : last.getDeviceTime(),
+                hasDeviceTime ? last.getArrivalTime() : time,
+                currentInterval()));
+        if (after.size() > MAX_TOPICS) {
+            after.remove(0);
+        }
+        return after;
+    }
+
+    private @Nullable AlarmTopic find(int hash) {
+        for (AlarmTopic topic : recent) {
+            if (topic.getHash() == hash) {
+                return topic;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,161 @@
+package io.hereabouts.tracker.message;
+
+import com.google.common.hash.Hashing;
+import io.hereabouts.schemas.avro.Gap;
+import io.hereabouts.tracker.time.Uptime;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for late messages, which visits and alarms share. A <em>gap</em> is the time between two consecutive live
+ * messages. It is stored with the state before it, and with the events that the message after it has caused.
+ *
+ * <p>A late message continues from the state of its gap, and splits the gap in two. Its events are marked as late. An
+ * event is not published again if the message after the gap has already caused it. A late message outside any gap is a
+ * duplicate, or is too late, and causes no event.
+ *
+ * <p>When no further late message arrives, the gap is <em>settled</em>: the message after the gap is applied once more,
+ * for example to end a visit that the last late fix has begun. Times are epoch milliseconds. Stateless.
+ *
+ * @param <G> a gap with its state
+ */
+public record Gaps<G>(Function<G, Gap> bounds) {
+
+    /** The start of the gap before the first message. */
+    public static final long NO_MESSAGE = 0;
+
+    private static final long SETTLED = 0;
+    private static final long SETTLE_MILLIS = Duration.ofSeconds(10).toMillis();
+    private static final long MIN_MILLIS = Duration.ofSeconds(5).toMillis();
+    private static final long MAX_AGE = Duration.ofDays(1).toMillis();
+    private static final int MAX_GAPS = 12;
+
+    /** The length above which a gap is no more likely to be filled. Longer gaps are mostly nights and weekends. */
+    private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** Returns whether the time between two messages is so long that it is stored as a gap. */
+    public static boolean isGap(long since, long until) {
+        return until - since >= MIN_MILLIS;
+    }
+
+    /** Returns the gap before a message that has caused these events. */
+    public static Gap before(long since, long until, List<TrackerEvent> caused) {
+        return new Gap(since, until, caused.stream().map(Gaps::hashOf).toList(), SETTLED);
+    }
+
+    /**
+     * Passes on the events of a late message, and returns the rest of its gap, which is not settled.
+     *
+     * @param events receives the events
+     */
+    public static Gap fill(Gap gap, long time, long appendedAt, List<TrackerEvent> caused, List<TrackerEvent> events) {
+        List<Integer> reported = new ArrayList<>(gap.getReported());
+        for (TrackerEvent event : caused) {
+            boolean isReported = reported.remove((Integer) hashOf(event));
+            events.add((isReported ? event.onlyForHistory() : event).markLate(gap.getUntil()));
+        }
+        return new Gap(time, gap.getUntil(), reported, appendedAt);
+    }
+
+    /**
+     * Passes on the new ones of the events that the message after a gap causes now, and returns the settled gap.
+     *
+     * @param events receives the events
+     */
+    public static Gap settle(Gap gap, List<TrackerEvent> caused, List<TrackerEvent> events) {
+        List<Integer> reported = new ArrayList<>(gap.getReported());
+        for (TrackerEvent event : caused) {
+            if (!reported.contains(hashOf(event))) {
+                reported.add(hashOf(event));
+                events.add(event.markLate(gap.getUntil()));
+            }
+        }
+        return new Gap(gap.getSince(), gap.getUntil(), reported, SETTLED);
+    }
+
+    private static int hashOf(TrackerEvent event) {
+        String name = event.name() + '/' + event.collection() + '/' + event.geofence();
+        return Hashing.murmur3_32_fixed()
+                .hashString(name, StandardCharsets.UTF_8)
+                .asInt();
+    }
+
+    public boolean isSettled(G gap) {
+        return bounds.apply(gap).getTimerStart() == SETTLED;
+    }
+
+    /** Returns when a gap must be settled; {@link Uptime#NEVER} if it is settled. */
+    public long due(G gap, Uptime uptime) {
+        return isSettled(gap) ? Uptime.NEVER : uptime.due(bounds.apply(gap).getTimerStart(), SETTLE_MILLIS);
+    }
+
+    /** Returns when the first of the gaps must be settled; {@link Uptime#NEVER} if all are settled. */
+    public long nextDue(List<G> gaps, Uptime uptime) {
+        long next = Uptime.NEVER;
+        for (G gap : gaps) {
+            next = Math.min(next, due(gap, uptime));
+        }
+        return next;
+    }
+
+    /** Returns the candidate that contains a time; null if there is none. A gap does not contain its two ends. */
+    public @Nullable G at(List<G> gaps, long time, Predicate<G> isCandidate) {
+        for (G gap : gaps) {
+            if (bounds.apply(gap).getSince() < time && time < bounds.apply(gap).getUntil() && isCandidate.test(gap)) {
+                return gap;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Adds the gap before the entity's newest message to a modifiable list. Of three consecutive gaps of about the same
+     * length, the first is removed, because that length is only the device's normal interval.
+     *
+     * @param isCandidate tests whether a gap belongs to the same sequence of messages
+     */
+    public void append(List<G> gaps, G added, Predicate<G> isCandidate) {
+        G previous = similarBefore(gaps, added, isCandidate);
+        G first = previous == null ? null : similarBefore(gaps, previous, isCandidate);
+        long now = bounds.apply(added).getUntil();
+        gaps.removeIf(gap ->
+                isSettled(gap) && (gap == first || now - bounds.apply(gap).getUntil() > MAX_AGE));
+        add(gaps, added, now);
+    }
+
+    private @Nullable G similarBefore(List<G> gaps, G later, Predicate<G> isCandidate) {
+        G earlier = at(gaps, bounds.apply(later).getSince() - 1, isCandidate);
+        return earlier != null && Math.abs(lengthOf(earlier) - lengthOf(later)) <= lengthOf(later) / 4 ? earlier : null;
+    }
+
+    /**
+     * Adds a gap to a modifiable list. If the list is full, a short or old gap that is settled makes room.
+     *
+     * @param now the time of the entity's newest message
+     */
+    public void add(List<G> gaps, G added, long now) {
+        if (gaps.size() >= MAX_GAPS) {
+            gaps.stream()
+                    .filter(this::isSettled)
+                    .min(Comparator.comparingDouble(gap -> weightOf(gap, now)))
+                    .ifPresent(gaps::remove);
+        }
+        gaps.add(added);
+    }
+
+    /** Returns a number that is the larger the more likely a gap is still to be filled. */
+    private double weightOf(G gap, long now) {
+        double length = Math.min(lengthOf(gap), LONG_MILLIS);
+        return length * length / (length + Math.max(0, now - bounds.apply(gap).getUntil()));
+    }
+
+    private long lengthOf(G gap) {
+        return bounds.apply(gap).getUntil() - bounds.apply(gap).getSince();
+    }
+}

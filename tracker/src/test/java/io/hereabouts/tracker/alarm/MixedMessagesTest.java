@@ -1,0 +1,269 @@
+package io.hereabouts.tracker.alarm;
+
+import static io.hereabouts.tracker.TrackerDriver.dated;
+import static io.hereabouts.tracker.TrackerDriver.payload;
+import static io.hereabouts.tracker.TrackerDriver.site;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.tracker.TrackerDriver;
+import io.hereabouts.world.ChangeSet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests alarms for entities that use several topic names, buffer their messages, or are known only to the world model.
+ * Times are minutes after {@link TrackerDriver#START}.
+ */
+class MixedMessagesTest {
+
+    private static final String WARM = "alarms: {warm: {topic: 'cold/#', raise: 'payload.temp > 8', %s}}";
+
+    private static final String ZONES =
+            """
+            collections: {zones: {geofences: {stages: [{categories: [school]}]}, distance: 100}}
+            alarms: {warm: {topic: 'cold/#', collection: zones, raise: 'payload.temp > 8'}}
+            """;
+
+    private TrackerDriver tracker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        tracker = new TrackerDriver(directory);
+        tracker.useRules(WARM.formatted(""));
+    }
+
+    @AfterEach
+    void stop() {
+        tracker.close();
+    }
+
+    private static long at(int minute) {
+        return TrackerDriver.START.plus(ofMinutes(minute)).toEpochMilli();
+    }
+
+    private Publication.Builder reading(int minute, String sensor, int temp) {
+        tracker.pass(Duration.ofMillis(Math.max(0, at(minute) - tracker.now())));
+        return dated(tracker.message("cold/7/" + sensor, "{\"temp\":" + temp + "}"), at(minute));
+    }
+
+    /** Publishes a reading, at its time unless that time has passed. */
+    private void send(int minute, String sensor, int temp) {
+        tracker.publish("box/7", reading(minute, sensor, temp));
+    }
+
+    /** Lets the gaps settle, and describes the events since the previous call, as in {@code late raised 5}. */
+    private List<String> events() throws Exception {
+        tracker.pass(ofSeconds(15));
+        List<String> events = new ArrayList<>();
+        for (Publication event : tracker.events()) {
+            JsonNode json = payload(event);
+            events.add((json.has("late") ? "late " : "") + json.get("event").asText() + " "
+                    + (event.getEventTime() - at(0)) / 60_000);
+        }
+        return events;
+    }
+
+    private List<StateAlarm> raised() throws Exception {
+        return requireNonNull(tracker.states().get("box/7")).getAlarms();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void shouldRaiseOnceWhileOneOfTwoSensorsIsWarm(int forMinutes) throws Exception {
+        tracker.useRules(WARM.formatted("for: " + forMinutes * 60));
+        for (int minute = 0; minute < 20; minute += 2) {
+            send(minute, "rear", 15);
+            send(minute + 1, "front", 4);
+        }
+        assertThat(events()).containsExactly("raised " + forMinutes);
+
+        send(20, "rear", 4);
+
+        assertThat(events()).containsExactly("cleared 20");
+    }
+
+    @Test
+    void shouldClearOnlyWhenAllSensorsAreColdAgain() throws Exception {
+        tracker.useRules(WARM.formatted("clear: 'payload.temp < 5'"));
+        send(0, "rear", 15);
+        send(0, "front", 15);
+        send(0, "middle", 7);
+        send(1, "rear", 4);
+        send(1, "front", 7);
+        send(2, "front", 4);
+
+        assertThat(events()).containsExactly("raised 0", "cleared 2");
+    }
+
+    @Test
+    void shouldKeepTheAlarmOfASensorThatReportsLessOftenThanAnother() throws Exception {
+        send(0, "rear", 4);
+        for (int minute = 1; minute < 60; minute++) {
+            send(minute, minute % 15 == 0 ? "rear" : "front", minute % 15 == 0 ? 15 : 4);
+        }
+
+        assertThat(events()).containsExactly("raised 15");
+    }
+
+    @Test
+    void shouldClearTheAlarmOfATopicNameThatTheEntityNoLongerUses() throws Exception {
+        send(0, "route-1", 15);
+        send(1, "route-1", 15);
+        for (int minute = 2; minute < 9; minute++) {
+            send(minute, "route-2", 4);
+        }
+
+        assertThat(events()).containsExactly("raised 0", "cleared 5");
+    }
+
+    @Test
+    void shouldClearAtOnceFromATopicNameThatTheRuleNames() throws Exception {
+        tracker.useRules(WARM.formatted("clear: \"topic.endsWith('/reset')\""));
+        send(0, "rear", 15);
+        send(1, "reset", 15);
+
+        assertThat(events()).containsExactly("raised 0", "cleared 1");
+    }
+
+    @Test
+    void shouldKeepTheSensorsOfAReplayApartToo() throws Exception {
+        for (int minute = -9; minute < 0; minute++) {
+            Publication.Builder reading = reading(minute, minute % 2 == 0 ? "front" : "rear", minute % 2 == 0 ? 4 : 15);
+            tracker.publish(
+                    "box/7",
+                    reading.setEdge("")
+                            .setEventTime(at(minute))
+                            .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT))));
+        }
+
+        assertThat(events()).containsExactly("raised -9");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"van/7/status", "van/7/sos"})
+    void shouldRaiseForAnSosThatFollowsAMessageWithoutATime(String statusTopic) throws Exception {
+        tracker.useRules("alarms: {sos: {topic: 'van/#', raise: 'has(payload.sos)'}}");
+        tracker.pass(ofSeconds(30));
+
+        tracker.publish("box/7", tracker.message(statusTopic, "{\"status\":\"online\"}"));
+        tracker.publish("box/7", dated(tracker.message("van/7/sos", "{\"sos\":true}"), tracker.now() - 5_000));
+
+        assertThat(events()).containsExactly("raised 0");
+        assertThat(raised()).hasSize(1);
+    }
+
+    @Test
+    void shouldReportAnAlarmInABufferOnceAndLeaveThePresentAlone() throws Exception {
+        send(0, "rear", 4);
+        send(20, "rear", 4);
+        tracker.failOver();
+
+        send(5, "rear", 15);
+        assertThat(raised()).isEmpty();
+        send(6, "rear", 4);
+        send(5, "rear", 15);
+        send(19, "rear", 15);
+
+        assertThat(events()).containsExactly("late raised 5", "late cleared 6", "late raised 19", "late cleared 20");
+    }
+
+    @Test
+    void shouldNotRepeatAnAlarmThatTheLiveMessageHasRaised() throws Exception {
+        send(0, "rear", 4);
+        send(20, "rear", 15);
+
+        send(5, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 20");
+    }
+
+    @Test
+    void shouldCountTheBufferedTimeTowardAPendingAlarm() throws Exception {
+        tracker.useRules(WARM.formatted("for: 900"));
+        send(0, "rear", 4);
+        send(20, "rear", 15);
+
+        send(10, "rear", 15);
+        send(19, "rear", 15);
+        send(26, "rear", 15);
+        send(27, "rear", 4);
+
+        assertThat(events()).containsExactly("raised 25", "cleared 27");
+    }
+
+    @Test
+    void shouldTestALateMessageInTheGeofencesOfItsTime() throws Exception {
+        tracker.useRules(ZONES);
+        tracker.addSite("school/1", "POINT (13.4 52.5)");
+        for (int minute : List.of(0, 20, 5, 6)) {
+            double lon = minute == 5 ? 13.4 : 13.5;
+            tracker.publish(
+                    "box/7",
+                    reading(minute, "rear", 15)
+                            .setLocation(tracker.fix(lon, 52.5).getLocation()));
+        }
+
+        assertThat(events()).containsExactly("late enter 5", "late raised 5", "late exit 6", "late cleared 6");
+    }
+
+    @Test
+    void shouldPlaceAnEntityWithoutFixesAtItsGeometry() throws Exception {
+        tracker.useRules(ZONES);
+        tracker.addSite("school/1", "POINT (13.4 52.5)");
+        send(0, "rear", 15);
+        assertThat(events()).isEmpty();
+
+        tracker.addSite("box/7", "POINT (13.4001 52.5)");
+        send(1, "rear", 15);
+        assertThat(payload(tracker.events().get(0)).toString())
+                .contains("\"raised\"", "\"geofence\":\"school/1\"", "[13.4001,52.5]");
+
+        tracker.addSite("box/7", "POINT (13.5 52.5)");
+        send(2, "rear", 15);
+        assertThat(events()).containsExactly("cleared 2");
+    }
+
+    @Test
+    void shouldReadTheCurrentPropertiesOfTheEntity() throws Exception {
+        tracker.useRules("alarms: {warm: {raise: 'payload.temp > 0.9 * double(properties.limit)'}}");
+        tracker.change(ChangeSet.upsert(List.of(site("box/7", "POINT (0 0)", Map.of("limit", "20")))));
+        send(0, "rear", 15);
+        tracker.change(ChangeSet.upsert(List.of(site("box/7", "POINT (0 0)", Map.of("limit", "10")))));
+        send(1, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 1");
+    }
+
+    @Test
+    void shouldReadTheUserPropertiesAndTheTimeOfTheMessage() throws Exception {
+        tracker.useRules(
+                "alarms: {night: {raise: \"time.getHours('Europe/Berlin') >= 22 && has(user_properties.k)\"}}");
+        List<UserProperty> properties = List.of(new UserProperty("k", "v"));
+        for (int minute : List.of(599, 600)) {
+            tracker.publish("box/7", reading(minute, "rear", 0).setUserProperties(properties));
+        }
+
+        assertThat(events()).containsExactly("raised 600");
+        assertThatThrownBy(() -> tracker.useRules("alarms: {night: {raise: \"time.getHours('Berlin') > 1\"}}"))
+                .hasMessageContaining("expected a time zone such as 'Europe/Berlin'");
+    }
+}
