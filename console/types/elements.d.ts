@@ -72,6 +72,7 @@ interface Controls {
     'message-filter': HTMLInputElement;
     next: HTMLButtonElement;
     'now-search': HTMLInputElement;
+    'now-alarmed': HTMLInputElement;
     'now-silent': HTMLInputElement;
     previous: HTMLButtonElement;
     qos: HTMLSelectElement;

@@ -114,6 +114,12 @@ public final class StateCommand implements Callable<Integer> {
             description = "only entities whose newest values satisfy this expression, such as 'payload.speed > 50'")
     private @Nullable String filter;
 
+    @Option(names = "--silent", description = "only entities that a silence rule has reported as silent")
+    private boolean silent;
+
+    @Option(names = "--alarmed", description = "only entities that have a raised alarm")
+    private boolean alarmed;
+
     @Option(
             names = "--limit",
             paramLabel = "N",
@@ -183,6 +189,12 @@ public final class StateCommand implements Callable<Integer> {
         Optional.ofNullable(prefix).filter(text -> !text.isEmpty()).ifPresent(text -> parameters.put("prefix", text));
         Optional.ofNullable(maxAge).ifPresent(text -> parameters.put("max-age", text));
         Optional.ofNullable(filter).ifPresent(text -> parameters.put("filter", text));
+        if (silent) {
+            parameters.put("silent", "true");
+        }
+        if (alarmed) {
+            parameters.put("alarmed", "true");
+        }
         return parameters;
     }
 
@@ -215,8 +227,13 @@ public final class StateCommand implements Callable<Integer> {
         ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
         collection.set("features", features);
         collection.set("behind", page.path("behind"));
+        JsonNode totals = page.path("totals");
+        collection.set("totals", totals);
         List<String> lines = new ArrayList<>(count == 0 ? List.of() : table.lines());
         lines.add(Plural.entities(count) + "; " + behind(page));
+        if (totals.path("silent").asInt() > 0 || totals.path("alarmed").asInt() > 0) {
+            lines.add(texts(totals, "of all entities: %s silent, %s with a raised alarm", "silent", "alarmed"));
+        }
         return findings.report(collection, lines, true);
     }
 

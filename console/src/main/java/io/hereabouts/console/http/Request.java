@@ -103,10 +103,15 @@ public final class Request {
 
     /** Returns a query parameter that is {@code true} or {@code false}; false if the parameter is absent. */
     public boolean flag(String name) {
-        if (!List.of("", "true", "false").contains(query(name))) {
-            throw new HttpStatusException(400, name + ": is '" + query(name) + "', expected true or false");
+        return flag(name, query(name));
+    }
+
+    /** Parses the value of a query parameter that is {@code true} or {@code false}; false if the value is empty. */
+    public static boolean flag(String name, String value) {
+        if (!List.of("", "true", "false").contains(value)) {
+            throw new HttpStatusException(400, name + ": is '" + value + "', expected true or false");
         }
-        return query(name).equals("true");
+        return value.equals("true");
     }
 
     /** Parses all values of a repeatable query parameter as categories. */

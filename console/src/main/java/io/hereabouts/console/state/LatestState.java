@@ -154,6 +154,7 @@ public final class LatestState implements EntityStates, AutoCloseable {
             warnings.add("the filter did not see the payloads of " + table.evicted()
                     + " entities, which do not fit into memory; give the console a larger heap (-Xmx)");
         }
+        collection.putObject("totals").put("silent", table.silent()).put("alarmed", table.alarmed());
         collection.put("next", Objects.toString(page.next(), null));
         return complete(collection, behind, warnings);
     }

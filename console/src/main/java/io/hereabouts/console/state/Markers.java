@@ -37,7 +37,7 @@ final class Markers {
     /**
      * A marker on the map, for one entity or for all entities in a grid cell.
      *
-     * @param entity the entity that the marker displays: the first silent entity in the cell, or else the first entity
+     * @param entity the entity that the marker displays: the first entity in the cell with the highest urgency
      * @param count the number of entities that share the marker
      * @param mean the mean of the centers of those entities; null if {@code count} is 1
      */
@@ -62,11 +62,15 @@ final class Markers {
             Coordinate before = mean == null ? entity.centre() : mean;
             Coordinate added = other.centre();
             return new Marker(
-                    entity.silent().isEmpty() && !other.silent().isEmpty() ? other : entity,
+                    urgency(other) > urgency(entity) ? other : entity,
                     count + 1,
                     new CoordinateXY(
                             before.x + (added.x - before.x) / (count + 1),
                             before.y + (added.y - before.y) / (count + 1)));
+        }
+
+        private static int urgency(StateRow entity) {
+            return (entity.isAlarmed() ? 2 : 0) + (entity.isSilent() ? 1 : 0);
         }
     }
 

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * number of entities.
  *
  * @param search tests the id and name of an entity, or its payloads; null to list all entities
- * @param onlySilent whether to include only the entities that the tracker has reported as silent
  * @param viewport the visible part of the map. If null, the response has no markers, but the bounding box of the
  *     largest cluster of entities.
  * @param paging the requested page of the list
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Overview(
         @Nullable Predicate<String> search,
-        boolean onlySilent,
+        StatusFilter status,
         @Nullable BoundingBox viewport,
         Paging paging,
         boolean hasNames) {
@@ -76,12 +75,10 @@ record Overview(
         TreeSet<StateRow> listed = new TreeSet<>(LIST_ORDER);
         List<StateRow> visible = new ArrayList<>();
         int entities = 0;
-        int silent = 0;
         int matches = 0;
         for (StateRow row : table.byId().values()) {
             entities++;
-            silent += row.silent().isEmpty() ? 0 : 1;
-            if ((onlySilent && row.silent().isEmpty()) || (search != null && !search.test(searched.apply(row)))) {
+            if (!status.accepts(row) || (search != null && !search.test(searched.apply(row)))) {
                 continue;
             }
             matches++;
@@ -100,7 +97,8 @@ record Overview(
         ObjectNode answer = JsonNodeFactory.instance
                 .objectNode()
                 .put("entities", entities)
-                .put("silent", silent)
+                .put("silent", table.silent())
+                .put("alarmed", table.alarmed())
                 .put("matches", matches)
                 .put(
                         "next",
@@ -184,7 +182,8 @@ record Overview(
         state.putPOJO("geometry", marker.point());
         state.withObjectProperty("properties")
                 .put("name", name(marker.entity()))
-                .put("count", marker.count());
+                .put("count", marker.count())
+                .put("alarmed", marker.entity().isAlarmed());
         return state;
     }
 

@@ -33,7 +33,7 @@ public final class OverviewApi {
         String bbox = request.query("bbox");
         Overview overview = new Overview(
                 request.query("q").isBlank() ? null : EntitySearch.matcher(EntitiesApi.searchText(request)),
-                request.flag("silent"),
+                new StatusFilter(request.flag("silent"), request.flag("alarmed")),
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.paging(),
                 request.caller().may(Permission.READ_WORLD));

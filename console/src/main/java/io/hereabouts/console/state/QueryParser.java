@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.Page.Cursor;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
@@ -84,6 +85,7 @@ public final class QueryParser {
                 .map(seconds -> now.minusSeconds(seconds).toEpochMilli())
                 .orElse(Long.MIN_VALUE);
         Category category = read("category", Category::of).orElse(null);
+        StatusFilter status = new StatusFilter(flag("silent"), flag("alarmed"));
         EntityId inside = read("inside", EntityId::of).orElse(null);
         Selection.Filter filter = read("filter", this::filter).orElse(null);
 
@@ -106,7 +108,10 @@ public final class QueryParser {
         }
         String prefix = parameters.getOrDefault("prefix", "");
         return new StateQuery(
-                new Selection(areas, members, prefix, category, inside, notBefore, filter), origin, after, limit);
+                new Selection(areas, members, prefix, category, inside, notBefore, status, filter),
+                origin,
+                after,
+                limit);
     }
 
     /**
@@ -198,6 +203,10 @@ public final class QueryParser {
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(400, name + ": " + e.getMessage());
         }
+    }
+
+    private boolean flag(String name) {
+        return Request.flag(name, parameters.getOrDefault(name, ""));
     }
 
     private static Location location(String text) {

@@ -34,9 +34,10 @@ record Selection(
         @Nullable Category category,
         @Nullable EntityId inside,
         long notBefore,
+        StatusFilter status,
         @Nullable Filter filter) {
 
-    static final Selection ALL = new Selection(List.of(), null, "", null, null, Long.MIN_VALUE, null);
+    static final Selection ALL = new Selection(List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, null);
 
     /**
      * The work steps charged for testing one entity. The number need not be exact, because a query's budget is only a
@@ -142,6 +143,7 @@ record Selection(
         budget.spend(STEPS_PER_TEST);
         PhysicalEntity physical = entity.physical();
         return entity.eventTime() >= notBefore
+                && status.accepts(entity)
                 && entity.id().startsWith(prefix)
                 && (category == null || (physical != null && physical.isA(category)))
                 && (inside == null

@@ -161,6 +161,15 @@ final class StateRow {
         return alarms;
     }
 
+    boolean isSilent() {
+        return !silent.isEmpty();
+    }
+
+    /** Returns whether at least one alarm is raised for the entity. */
+    boolean isAlarmed() {
+        return !alarms.isEmpty();
+    }
+
     Payloads payloads() {
         return payloads;
     }

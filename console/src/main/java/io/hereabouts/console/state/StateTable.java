@@ -56,6 +56,8 @@ public final class StateTable implements EntityStates, StateFollower.Table {
     private final long[] groupBytes = new long[GROUPS];
     private long payloadBytes;
     private int evicted;
+    private int silent;
+    private int alarmed;
     private short serial;
 
     /**
@@ -123,12 +125,31 @@ public final class StateTable implements EntityStates, StateFollower.Table {
     private void replace(@Nullable StateRow before, @Nullable StateRow after) {
         PlaceIndex rest = before == null ? byPlace : byPlace.without(before);
         byPlace = after == null ? rest : rest.with(after);
+        count(before, -1);
+        count(after, 1);
         if (after != null) {
             byId.put(after.id(), after);
         } else if (before != null) {
             byId.remove(before.id());
             awaitingLookup.remove(before.id());
         }
+    }
+
+    private void count(@Nullable StateRow row, int change) {
+        if (row != null) {
+            silent += row.isSilent() ? change : 0;
+            alarmed += row.isAlarmed() ? change : 0;
+        }
+    }
+
+    /** Returns the number of silent entities, in constant time. */
+    synchronized int silent() {
+        return silent;
+    }
+
+    /** Returns the number of entities that have a raised alarm, in constant time. */
+    synchronized int alarmed() {
+        return alarmed;
     }
 
     private void retain(Payloads added) {
@@ -164,6 +185,8 @@ public final class StateTable implements EntityStates, StateFollower.Table {
         Arrays.fill(groupBytes, 0);
         payloadBytes = 0;
         evicted = 0;
+        silent = 0;
+        alarmed = 0;
         requestLookupOfAll();
     }
 

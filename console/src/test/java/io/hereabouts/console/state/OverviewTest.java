@@ -13,6 +13,7 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 class OverviewTest {
 
     private static final BoundingBox EARTH = new BoundingBox(-180, -90, 180, 90);
+    private static final StateAlarm ALARM = new StateAlarm("speeding", null, 1L);
 
     private final StateTable table = new StateTable(1 << 20);
 
@@ -47,7 +49,7 @@ class OverviewTest {
         JsonNode first = overview("", false, EARTH, 2, true);
         assertThat(ids(first.path("list"))).containsExactly("bus/2", "bus/9");
         Paging rest = new Paging(Paging.Cursor.parse(first.path("next").asText()), 4);
-        JsonNode last = new Overview(null, false, EARTH, rest, true).answer(table, WorkBudget.UNLIMITED);
+        JsonNode last = new Overview(null, StatusFilter.ANY, EARTH, rest, true).answer(table, WorkBudget.UNLIMITED);
         assertThat(ids(last.path("list"))).containsExactly("bus/10", "bus/100", "van/1", "air/1");
         assertThat(last.required("next").textValue()).isNull();
     }
@@ -73,6 +75,43 @@ class OverviewTest {
                 .isEqualTo(inBox + 1);
         assertThat(ids(markers)).contains("van/silent");
         assertThat(ids(overview("", true, EARTH, 0, true).path("markers"))).containsExactly("van/silent");
+    }
+
+    @Test
+    void shouldShowAnAlarmOnASharedMarkerAndListOnlyAlarmsOnRequest() throws Exception {
+        for (int i = 0; i <= Markers.MAX; i++) {
+            write("van/" + i, fix(1, 2), i == 5 ? List.of("vans") : List.of());
+        }
+        write("van/7", fix(1, 2), List.of(), List.of(ALARM, ALARM));
+
+        JsonNode all = overview("", false, EARTH, 0, true);
+        JsonNode alarmed = new Overview(null, new StatusFilter(false, true), EARTH, Paging.first(9), true)
+                .answer(table, WorkBudget.UNLIMITED);
+
+        assertThat(all.path("alarmed").asInt()).isOne();
+        assertThat(all.at("/markers/0/properties/count").asInt()).isEqualTo(Markers.MAX + 1);
+        assertThat(all.at("/markers/0/properties/alarmed").asBoolean()).isTrue();
+        assertThat(ids(alarmed.path("list"))).containsExactly("van/7");
+        assertThat(ids(alarmed.path("markers"))).containsExactly("van/7");
+    }
+
+    @Test
+    void shouldCountSilentAndAlarmedEntitiesAsAScanDoes() throws Exception {
+        Random random = new Random(1);
+        for (int step = 0; step < 2_000; step++) {
+            String id = "van/" + random.nextInt(20);
+            if (step % 500 == 499) {
+                table.clear();
+            } else if (random.nextInt(4) == 0) {
+                table.apply(EntityId.of(id), null);
+            } else {
+                List<String> silent = Collections.nCopies(random.nextInt(3), "vans");
+                write(id, null, silent, Collections.nCopies(random.nextInt(3), ALARM));
+            }
+
+            assertThat(table.byId().values()).filteredOn(StateRow::isSilent).hasSize(table.silent());
+            assertThat(table.byId().values()).filteredOn(StateRow::isAlarmed).hasSize(table.alarmed());
+        }
     }
 
     @Test
@@ -126,8 +165,8 @@ class OverviewTest {
                 EntityId.of("van"),
                 Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of(), List.of())));
 
-        JsonNode overview =
-                new Overview(null, false, EARTH, Paging.first(200), true).answer(large, WorkBudget.UNLIMITED);
+        JsonNode overview = new Overview(null, StatusFilter.ANY, EARTH, Paging.first(200), true)
+                .answer(large, WorkBudget.UNLIMITED);
 
         assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(5 << 20);
         assertThat(overview.path("markers").size()).isEqualTo(101);
@@ -142,9 +181,10 @@ class OverviewTest {
         }
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(15, "too long");
 
-        assertThatThrownBy(() -> new Overview(text -> false, false, EARTH, Paging.first(1), true).answer(table, budget))
+        assertThatThrownBy(() -> new Overview(text -> false, StatusFilter.ANY, EARTH, Paging.first(1), true)
+                        .answer(table, budget))
                 .hasMessage("too long");
-        assertThat(new Overview(null, false, EARTH, Paging.first(1), true)
+        assertThat(new Overview(null, StatusFilter.ANY, EARTH, Paging.first(1), true)
                         .answer(table, budget)
                         .path("matches")
                         .asInt())
@@ -152,7 +192,12 @@ class OverviewTest {
     }
 
     private JsonNode overview(String text, boolean onlySilent, BoundingBox viewport, int limit, boolean hasNames) {
-        return new Overview(each -> each.contains(text), onlySilent, viewport, Paging.first(limit), hasNames)
+        return new Overview(
+                        each -> each.contains(text),
+                        new StatusFilter(onlySilent, false),
+                        viewport,
+                        Paging.first(limit),
+                        hasNames)
                 .answer(table, WorkBudget.UNLIMITED);
     }
 
@@ -167,8 +212,12 @@ class OverviewTest {
     }
 
     private void write(String id, @Nullable StateFix fix, List<String> silent) throws UndecodableException {
+        write(id, fix, silent, List.of());
+    }
+
+    private void write(String id, @Nullable StateFix fix, List<String> silent, List<StateAlarm> alarms)
+            throws UndecodableException {
         table.apply(
-                EntityId.of(id),
-                Framing.encode(new EntityState(1L, fix, false, List.of(), List.of(), silent, List.of())));
+                EntityId.of(id), Framing.encode(new EntityState(1L, fix, false, List.of(), List.of(), silent, alarms)));
     }
 }

@@ -120,15 +120,15 @@ class StateAnswersFuzzTest {
 
     private static List<JsonNode> answers(StateTable table) throws Exception {
         List<JsonNode> answers = new ArrayList<>(OgcAnswers.about(table, "van/0"));
-        Selection filtered =
-                new Selection(List.of(), null, "", null, null, Long.MIN_VALUE, new Selection.Filter(FILTER, true));
+        Selection filtered = new Selection(
+                List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, new Selection.Filter(FILTER, true));
         for (Selection selection : List.of(Selection.ALL, filtered)) {
             ArrayNode features = JsonNodeFactory.instance.arrayNode();
             new StateQuery(selection, null, Page.Cursor.START, QueryParser.MAX_LIMIT)
                     .run(table, WorkBudget.UNLIMITED, features);
             answers.add(features);
         }
-        answers.add(new Overview(null, false, new BoundingBox(0, 0, 9, 9), Paging.first(1_000), true)
+        answers.add(new Overview(null, StatusFilter.ANY, new BoundingBox(0, 0, 9, 9), Paging.first(1_000), true)
                 .answer(table, WorkBudget.UNLIMITED));
         return answers;
     }

@@ -61,6 +61,7 @@ class ConsolePageIT {
     private static final String STAGE_0 = "#2563eb";
     private static final String STAGE_1 = "#db2777";
     private static final String LIVE = "#0f766e";
+    private static final String ALARM = "#c62828";
     private static final String LOWEST = "#5b3fc4";
 
     @AutoClose
@@ -331,6 +332,31 @@ class ConsolePageIT {
         browser.back();
         browser.sees("#now-list", "van/1");
         assertThat(browser.text("#inspector")).isEmpty();
+    }
+
+    @Test
+    void shouldCountListAndMarkAnAlarmUntilItIsCleared() throws Exception {
+        String rules = "{'alarms': {'too-warm': {'raise': 'payload.temp > 8'}}}";
+        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
+                .expect(200, "PATCH", "rules", rules);
+        fix("van/2", "POINT (-0.02 0.02)", "2026-05-04T12:00:00Z", "{\"temp\": 4}");
+        openAs("admin", "Now");
+        // The van repeats its reading, because the tracker may not use the new rule yet.
+        await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().until(() -> {
+            publish("fleet/1", "{\"temp\": 15}", "entity", "van/1", "location", "POINT (0.02 0.02)");
+            return browser.text("#now-alarmed-count").equals("Only with alarm (1)");
+        });
+        browser.sees(0.02, 0.02, ALARM);
+        browser.sees(-0.02, 0.02, Browser.VEHICLE);
+
+        browser.press("#now", "Only with alarm");
+        browser.sees("#now-count", "1 of 2 entities");
+        assertThat(browser.text("#now-list")).contains("van/1", "too-warm").doesNotContain("van/2");
+
+        publish("fleet/1", "{\"temp\": 4}", "entity", "van/1");
+        browser.sees("#now-alarmed-count", "(0)");
+        browser.press("#now", "Only with alarm");
+        browser.sees(0.02, 0.02, Browser.VEHICLE);
     }
 
     @Test

@@ -245,6 +245,23 @@ class StateApiIT {
     }
 
     @Test
+    void shouldCountAndSelectAlarmedAndSilentEntities() throws Exception {
+        List<StateAlarm> alarms = List.of(new StateAlarm("warm", null, TIME));
+        write("freezer/1", Framing.encode(new EntityState(TIME, null, false, List.of(), List.of(), List.of(), alarms)));
+        await().untilAsserted(() -> admin.expect(200, "GET", "state/freezer%2F1", ""));
+
+        JsonNode alarmed = admin.expect(200, "GET", "state?alarmed=true", "");
+
+        assertThat(alarmed.findValuesAsText("id")).containsExactly("freezer/1", "van/1 +%", "van/2");
+        assertThat(alarmed.path("totals")).hasToString("{\"silent\":2,\"alarmed\":3}");
+        assertThat(command("--alarmed"))
+                .contains("freezer/1", "3 entities; ", "of all entities: 2 silent, 3 with a raised alarm")
+                .doesNotContain("weather/1");
+        assertThat(command("--silent")).contains("van/2", "2 entities; ").doesNotContain("freezer/1");
+        admin.expect(400, "GET", "state?alarmed=yes", "");
+    }
+
+    @Test
     void shouldRefuseUnknownAndRepeatedParameters() throws Exception {
         for (String path : List.of("state?offset=5", "state/van%2F2?offset=5", "state?limit=1&limit=2")) {
             assertThat(admin.expect(400, "GET", path, "").path("error").asText())

@@ -22,6 +22,7 @@ import { number, required } from '../common/values.js';
  * @property {number} time the newest event time in milliseconds
  * @property {boolean} isVehicle whether the position is a fix
  * @property {boolean} isSilent
+ * @property {boolean} [isAlarmed] whether an alarm is raised
  * @property {number} count the number of entities that share the marker
  * @property {Coordinate} from where the marker's animation begins
  * @property {Coordinate} to the marker's position
@@ -31,7 +32,10 @@ import { number, required } from '../common/values.js';
  * @property {number} [value] the value of the field that colors the markers
  */
 
-/** @typedef {Pick<Thing, 'id' | 'time' | 'isVehicle'> & Partial<Pick<Thing, 'name' | 'isSilent' | 'count'>>} Facts */
+/**
+ * @typedef {Pick<Thing, 'id' | 'time' | 'isVehicle'>
+ *     & Partial<Pick<Thing, 'name' | 'isSilent' | 'isAlarmed' | 'count'>>} Facts
+ */
 
 /** The color scale for coloring markers by a payload field, from the lowest value to the highest. */
 const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
@@ -171,7 +175,7 @@ const between = ({ from, to }, part) => from.map((start, axis) => start + (to[ax
  * @param {Map<string, Thing>} all
  * @param {Facts & {position: number[]}} facts
  */
-export function place(all, { id, position, time, isVehicle, name, isSilent = false, count = 1 }) {
+export function place(all, { id, position, time, isVehicle, name, isSilent = false, isAlarmed, count = 1 }) {
     const before = all.get(id);
     const to = ol.proj.fromLonLat(position);
     const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [0, 0];
@@ -187,6 +191,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         isVehicle,
         name,
         isSilent,
+        isAlarmed,
         count,
     };
     if (before && (east || north || !Object.is(time, before.time))) {
@@ -266,7 +271,8 @@ function colourOf({ value, isVehicle }) {
  *
  * @param {Thing} thing
  */
-const rank = ({ id, isSilent, isVehicle }) => (id === state.entity ? 3 : isSilent ? 2 : Number(isVehicle));
+const rank = ({ id, isAlarmed, isSilent, isVehicle }) =>
+    id === state.entity ? 4 : isAlarmed ? 3 : isSilent ? 2 : Number(isVehicle);
 
 function paint() {
     const { size, pixelRatio } = frame;
@@ -298,13 +304,15 @@ function paint() {
  * @param {number} scale
  */
 function paintMarker(thing, x, y, part, isCrowded, scale) {
-    const { id, heading, isSilent, isVehicle } = thing;
+    const { id, heading, isAlarmed, isSilent, isVehicle } = thing;
     context.fillStyle = context.strokeStyle = colourOf(thing);
     if (id === state.entity) disc(x, y, 18, 0.25);
     if (heading != null) trail(thing.trail.slice(isCrowded ? -3 : 0), x, y, isCrowded ? 1 : 3);
     else if (part < 1) disc(x, y, 5 + 10 * part, 0.4 * (1 - part));
 
-    if (isSilent) {
+    if (isAlarmed) {
+        alarmSign(x, y, isCrowded ? 7 : 11);
+    } else if (isSilent) {
         context.fillStyle = colour('surface');
         disc(x, y, isCrowded ? 3.5 : 5.5, 1);
         Object.assign(context, { strokeStyle: colour('bad'), lineWidth: isCrowded ? 2 : 3 }).stroke();
@@ -318,7 +326,8 @@ function paintMarker(thing, x, y, part, isCrowded, scale) {
 }
 
 /**
- * Paints a marker that several entities share. It shows their number, and has a red ring if one of them is silent.
+ * Paints a marker that several entities share. It shows their number, and has a red triangle if one of them has an
+ * alarm. Otherwise it has a red ring if one of them is silent.
  *
  * @param {Thing} group
  * @param {number} x
@@ -329,6 +338,7 @@ function paintGroup(group, x, y) {
     context.fillStyle = colourOf(group);
     disc(x, y, radius, 0.85);
     Object.assign(context, { strokeStyle: colour(group.isSilent ? 'bad' : 'surface'), lineWidth: 2 }).stroke();
+    if (group.isAlarmed) alarmSign(x + 0.8 * radius, y - 0.8 * radius, 7);
     if (radius < 10) return;
     const text = COMPACT.format(group.count);
     Object.assign(context, { globalAlpha: 1, fillStyle: colour('surface'), font: FONT, textBaseline: 'middle' });
@@ -345,12 +355,13 @@ const groupRadius = (count) =>
     Math.min(9 + 3 * Math.log10(count), Math.sqrt((frame.size[0] * frame.size[1]) / 600) / 2);
 
 /** @param {Thing} thing */
-function labelOf({ id, name, time, value, isSilent }) {
+function labelOf({ id, name, time, value, isAlarmed, isSilent }) {
     const title = name ?? id;
     const when = id === past?.id ? CLOCK.format(time) : now() - time > OLD_MILLIS && age(time);
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && number(value),
+        isAlarmed && 'alarm',
         isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : when,
     ]
         .filter(Boolean)
@@ -371,7 +382,7 @@ const controlBoxes = () =>
  * @param {boolean} isCrowded
  */
 function paintLabels(markers, isCrowded) {
-    const least = isCrowded ? 3 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
+    const least = isCrowded ? 4 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
     const wanted = markers
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
         .filter(({ thing }) => thing.count === 1 && rank(thing) >= least)
@@ -392,7 +403,10 @@ function paintLabels(markers, isCrowded) {
         Object.assign(context, { globalAlpha: 0.92, fillStyle: colour('surface') }).beginPath();
         context.roundRect(left, y - 9, width, 18, 5);
         context.fill();
-        Object.assign(context, { globalAlpha: 1, fillStyle: colour(thing.isSilent ? 'bad' : 'text') });
+        Object.assign(context, {
+            globalAlpha: 1,
+            fillStyle: colour(thing.isAlarmed || thing.isSilent ? 'bad' : 'text'),
+        });
         context.fillText(text, left + 5, y + 0.5);
         if (taken.push(box) >= limit) return;
     }
@@ -432,6 +446,23 @@ function arrow(x, y, heading, scale) {
     corner(-2.4, 10);
     context.closePath();
     context.fill();
+}
+
+/**
+ * Paints a red triangle, whose shape tells an alarm from other markers even without its color.
+ *
+ * @param {number} x
+ * @param {number} y
+ * @param {number} radius
+ */
+function alarmSign(x, y, radius) {
+    Object.assign(context, { globalAlpha: 1, fillStyle: colour('bad') }).beginPath();
+    context.lineTo(x, y - radius);
+    context.lineTo(x + 0.9 * radius, y + 0.6 * radius);
+    context.lineTo(x - 0.9 * radius, y + 0.6 * radius);
+    context.closePath();
+    context.fill();
+    Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5, lineJoin: 'round' }).stroke();
 }
 
 /**

@@ -61,20 +61,21 @@ function viewport() {
 
 /** @param {StateFeature} entity */
 function row({ id, properties }) {
-    const { name, fixTime, silent, alarms, payloads } = properties;
+    const { name, fixTime, silent, alarmed, alarms, payloads } = properties;
+    const rules = [...new Set(alarms?.map(({ rule }) => rule))].join(', ');
     const newest = payloads?.at(-1);
     const time = timeOf(properties);
     return h(
         'button.item.thing',
         { ariaCurrent: id === state.entity, onclick: () => inspect({ id, zoom: true }) },
-        h(`i.dot.${silent.length ? 'silent' : fixTime ? 'vehicle' : 'sensor'}`),
+        h(`i.dot.${alarmed ? 'alarmed' : silent.length ? 'silent' : fixTime ? 'vehicle' : 'sensor'}`),
         h(
             'span',
             h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
-            h('span.hint', newest && payloadSummary(id, newest)),
+            h('span.hint', [rules, newest && payloadSummary(id, newest)].filter(Boolean).join(' · ')),
         ),
         silent.length > 0 && h('span.badge.bad', 'silent'),
-        Boolean(alarms?.length) && h('span.badge.bad', { title: alarms?.map(({ rule }) => rule).join(', ') }, 'alarm'),
+        alarmed && h('span.badge.bad', { title: rules }, 'alarm'),
         h('time.hint', { title: clock(time) }, age(time)),
     );
 }
@@ -90,12 +91,14 @@ const nothingYet = () =>
     );
 
 /** @param {Overview} overview */
-function renderList({ entities, silent, matches, list }) {
+function renderList({ entities, silent, alarmed, matches, list }) {
     const more = () => {
         limit += PAGE;
         refresh();
     };
     patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
+    patch($('now-alarmed-count'), `Only with alarm (${number(alarmed)})`);
+    $('now-alarmed-count').classList.toggle('raised', alarmed > 0);
     patch($('now-silent-count'), `Only silent (${number(silent)})`);
     patch(
         $('now-list'),
@@ -114,10 +117,10 @@ function renderMarkers(markers) {
     [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
     for (const { id, geometry, properties } of markers) {
         if (geometry?.type !== 'Point') continue;
-        const { name, count, fixTime, silent } = properties;
+        const { name, count, fixTime, silent, alarmed: isAlarmed } = properties;
         const [isVehicle, isSilent] = [fixTime != null, silent.length > 0];
         const time = timeOf(properties);
-        place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent });
+        place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent, isAlarmed });
     }
 }
 
@@ -148,7 +151,7 @@ async function load(signal) {
     // The World view uses this data too, without the search, so that a user can see the vehicles when drawing a site.
     const isNow = state.view === 'now';
     const q = isNow ? $('now-search').value.trim() : '';
-    const query = { q, limit, silent: isNow && $('now-silent').checked };
+    const query = { q, limit, silent: isNow && $('now-silent').checked, alarmed: isNow && $('now-alarmed').checked };
     if (mayFit && isNow && (overview?.entities ?? 1) > 2 * fitted) {
         const { densest, entities } = await get('overview', { limit: 0 }, signal);
         if (densest && mayFit) fitDegrees(densest);
@@ -207,7 +210,7 @@ if (!session.permissions.readHistory)
     fill($('now-events'), h('p.hint', 'To see events here, ask for the permission read-history.'));
 
 if (session.permissions.readState) {
-    $('now-search').oninput = $('now-silent').onchange = search;
+    $('now-search').oninput = $('now-silent').onchange = $('now-alarmed').onchange = search;
     $('now-search').onkeydown = ({ key }) => {
         const first = findAll($('now-list'), '.thing').at(0) ?? $('now-places').querySelector('button');
         if (key === 'Enter') first?.click();
@@ -219,6 +222,6 @@ if (session.permissions.readState) {
     watch(['entity'], () => (mayFit &&= !state.entity));
     watch(['view', 'entity'], refresh);
 } else {
-    $('now-search').disabled = $('now-silent').disabled = true;
+    $('now-search').disabled = $('now-silent').disabled = $('now-alarmed').disabled = true;
     fill($('now-list'), h('p.empty', 'To see vehicles and sensors here, ask for the permission read-state.'));
 }
