@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { document } from './window.js';
 import { fill, h, pairs, patch } from '#page/common/dom.js';
-import { eventBadge, eventRow } from '#page/common/events.js';
+import { eventBadge, eventRow, withoutLateEvents } from '#page/common/events.js';
 import { parseForeign } from '#page/common/values.js';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -61,6 +61,20 @@ describe('the rows of events.js', () => {
     it('should mark only a replayed event as replayed', () => {
         assert.match(eventRow({ ...event, replayed: true }).textContent, /replayed/);
         assert.doesNotMatch(eventRow({ ...event, replayed: false }).textContent, /replayed/);
+    });
+
+    it('should mark only a late event as late', () => {
+        assert.match(eventRow({ ...event, late: true }).textContent, /late/);
+        assert.doesNotMatch(eventRow(event).textContent, /late/);
+    });
+
+    it('should let a late event change neither the position nor the readings', () => {
+        const time = '2026-05-04T10:00:00Z';
+        const late = { topic: '$hereabouts/events/warm/raised', time, payload: { late: true } };
+        const thing = (...payloads) => ({ id: 'bus/7', position: [1, 2], fixTime: time, payloads });
+        assert.deepEqual(withoutLateEvents(thing(late)), { ...thing(), position: null });
+        for (const other of [{ topic: 'bus/7' }, { payload: {} }, { payload: null }])
+            assert.deepEqual(withoutLateEvents(thing({ ...late, ...other })), thing({ ...late, ...other }));
     });
 
     it('should show the name of the geofence, or else its id', () => {

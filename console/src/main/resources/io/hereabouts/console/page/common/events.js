@@ -5,7 +5,7 @@ import { payloadSummary } from './overview.js';
 import { age, CLOCK, clock, DAY, now } from './time.js';
 import { number, parseForeign } from './values.js';
 
-/** @import { Message, TrackerEvent } from '#api' */
+/** @import { LiveThing, Message, Payload, TrackerEvent } from '#api' */
 
 /** @typedef {Message & {event: string}} LiveEvent one of the events of a message, such as `enter area` */
 
@@ -14,7 +14,7 @@ const TONES = new Map(
     Object.entries({ enter: 'good', resumed: 'good', cleared: 'good', exit: 'warn', silent: 'bad', raised: 'bad' }),
 );
 
-/** An older event, and any event of a replay, is shown with its clock time instead of its age. */
+/** An older event, and any replayed or late event, is shown with its clock time instead of its age. */
 const RECENT_MILLIS = 3_600_000;
 
 /** The words for each `reason` of an event. */
@@ -53,18 +53,19 @@ function payloadLine(entity, json) {
 /**
  * Returns a clickable list row for an `Event` of the HTTP API.
  *
- * @param {TrackerEvent} event
+ * @param {TrackerEvent & {late?: boolean}} event
  * @param {() => unknown} onclick
  */
 export function eventRow(
-    { event, rule, entity, geofence, geofenceName, time, replayed, distance, reason, payload },
+    { event, rule, entity, geofence, geofenceName, time, replayed, late, distance, reason, payload },
     onclick,
 ) {
     const date = new Date(time);
-    const isDated = Number.isFinite(+date) && (replayed || now() - +date >= RECENT_MILLIS);
+    const isDated = Number.isFinite(+date) && (replayed || late || now() - +date >= RECENT_MILLIS);
     const details = [
         isDated && DAY.format(date) !== DAY.format(now()) && DAY.format(date),
         replayed && 'replayed',
+        late && 'late',
         distance != null && rule,
         reason && (REASONS.get(reason) ?? reason),
         distance != null && `${number(Math.round(distance))}\u00a0m apart`,
@@ -89,6 +90,24 @@ export function eventRow(
         ),
         h('time.hint', isDated ? CLOCK.format(date) : age(time)),
     );
+}
+
+/** @param {Payload} payload */
+const isLateEvent = ({ topic, payload }) =>
+    topic.startsWith('$hereabouts/events/') && Reflect.get(Object(payload), 'late') === true;
+
+/**
+ * Removes the tracker's late events, and the position that came with them, from the changes of a subscription. Such an
+ * event tells where the entity was before its newer messages.
+ *
+ * @param {LiveThing} thing
+ * @returns {LiveThing}
+ */
+export function withoutLateEvents(thing) {
+    const payloads = thing.payloads.filter((each) => !isLateEvent(each));
+    const hasLateFix = thing.payloads.some((each) => isLateEvent(each) && each.time === thing.fixTime);
+    const isAllLate = payloads.length === 0 && thing.payloads.length > 0;
+    return { ...thing, payloads, position: hasLateFix || isAllLate ? null : thing.position };
 }
 
 /**

@@ -3,7 +3,7 @@
 
 import { ApiError, latest, liveLines, poll } from '../common/api.js';
 import { $, figures, fill, h, pairs } from '../common/dom.js';
-import { eventBadge, eventsOf, exitedIn } from '../common/events.js';
+import { eventBadge, eventsOf, exitedIn, withoutLateEvents } from '../common/events.js';
 import { fit } from '../map/map.js';
 import { record } from '../common/readings.js';
 import { state, subscription, update, userProperties, watch } from '../common/state.js';
@@ -157,7 +157,7 @@ function move({ id, position, fixTime, payloads }) {
 
 /** @param {Batch} batch */
 function take(batch) {
-    batch.things.forEach(move);
+    batch.things.map(withoutLateEvents).forEach(move);
     if (!state.map && things.live.size) fit(ol.extent.boundingExtent([...things.live.values()].map(({ to }) => to)));
     messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
     const news = eventsOf(batch.messages);
