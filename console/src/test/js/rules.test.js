@@ -7,6 +7,8 @@ import { formOf, FORMS, hiddenKeys, keysFrom, locate, missingField, SENDING, val
 import { concerns, freeName, idOf, orphansOf, rulesAbout, rulesOf, stageOf, webhooksOf } from '#page/rules/ruleset.js';
 import { sentence } from '#page/rules/sentences.js';
 
+process.env.TZ = 'Europe/Berlin';
+
 const names = (rules) => rules.map(({ name }) => name);
 const sites = (...stages) => ({ geofences: { stages } });
 
@@ -107,9 +109,61 @@ describe('ruleforms.js', () => {
         let keys = edited(SENDING, {}, { format: 'slack', url: 'http://a', message: '{{entity}} "x"' });
         for (const format of ['teams', 'ntfy', 'slack']) {
             keys = edited(FORMS.webhook.fields, keys, { format });
-            assert.deepEqual(keys, { url: 'http://a', body: PRESETS[format].body('{{entity}} "x"') });
+            assert.deepEqual(keys, {
+                url: 'http://a',
+                body: PRESETS[format].body('{{entity}} "x"'),
+                'time-zone': 'Europe/Berlin',
+                'console-url': 'http://console.example/',
+            });
+            assert.match(JSON.stringify(keys.body), /{{link}}/);
         }
         assert.deepEqual(edited(FORMS.webhook.fields, keys, { format: 'json' }), { url: 'http://a' });
+    });
+
+    it("should keep a webhook's own time zone, and add the console's URL together with the link", () => {
+        const keys = { events: '#', body: 'hi', 'time-zone': 'Asia/Tokyo' };
+        assert.deepEqual(edited(FORMS.webhook.fields, keys, { message: 'ho' }), {
+            ...keys,
+            body: 'ho\n{{link}}',
+            'console-url': 'http://console.example/',
+        });
+    });
+
+    it("should limit an alarm to hours in the browser's time zone, and read them back", () => {
+        const [hour, minute] = ["time.getHours('Europe/Berlin')", "time.getMinutes('Europe/Berlin')"];
+        const raise = "payload.door == ')' || (payload.a > 1)";
+        for (const [from, until, hours] of [
+            ['22:00', '06:00', `${hour} >= 22 || ${hour} < 6`],
+            ['08:05', '17:00', `${hour} * 60 + ${minute} >= 8 * 60 + 5 && ${hour} < 17`],
+            ['00:00', '00:30', `${hour} >= 0 && ${hour} * 60 + ${minute} < 0 * 60 + 30`],
+        ]) {
+            const keys = edited(FORMS.alarm.fields, {}, { raise, from, until });
+            assert.deepEqual(keys, { raise: `(${raise}) && (${hours})` });
+            const values = valuesIn(FORMS.alarm.fields, keys);
+            assert.deepEqual(values, { ...values, raise, from, until, zone: 'Europe/Berlin' });
+            assert.deepEqual(edited(FORMS.alarm.fields, keys, { from: '' }), { raise });
+        }
+    });
+
+    it('should keep the hours and the zone of an alarm whose condition is edited', () => {
+        const hours = "(time.getHours('Asia/Tokyo') >= 22 || time.getHours('Asia/Tokyo') < 6)";
+        const keys = { raise: `(a) && ${hours}` };
+        assert.deepEqual(edited(FORMS.alarm.fields, keys, { raise: 'b' }), { raise: `(b) && ${hours}` });
+        assert.equal(missingField(FORMS.alarm.fields, { raise: 'a', from: '22:00', until: '' }).name, 'until');
+        assert.match(sentence({ key: 'alarms', keys }).textContent, /when a between 22:00 and 06:00 \(Asia\/Tokyo\),/);
+    });
+
+    it('should not read hours from a condition that means something else', () => {
+        const hour = "time.getHours('UTC')";
+        for (const raise of [
+            `(a) || (b) && (${hour} >= 22 || ${hour} < 6)`,
+            `(a) && (${hour} >= 22 && ${hour} < 6)`,
+            `(a) && (${hour} >= 22 && ${hour} < 24)`,
+            `(a) && (${hour} >= 22 || time.getHours('Asia/Tokyo') < 6)`,
+        ]) {
+            const values = valuesIn(FORMS.alarm.fields, { raise });
+            assert.deepEqual([values.raise, values.from], [raise, '']);
+        }
     });
 
     it('should require a URL or its file only if the events are sent', () => {
@@ -123,6 +177,7 @@ describe('ruleforms.js', () => {
     it("should find the field of the server's problem", () => {
         const at = (reason, key, form) => locate(reason, { key, name: 'a.b' }, form.fields);
         assert.equal(at('alarms.a.b.raise: column 3: bad', 'alarms', FORMS.alarm).text, 'column 3: bad');
+        assert.equal(at('alarms.a.b.raise: bad', 'alarms', FORMS.alarm).field.label, 'Raise when');
         assert.equal(at('publish[2].location.lat: bad', 'publish', FORMS.device).field.label, 'Latitude');
         assert.equal(at('alarms.other.raise: bad', 'alarms', FORMS.alarm), undefined);
     });

@@ -99,7 +99,9 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             this.resolver = new RuleResolver(world, positions, config.maxGeofences(), this::isSuperseded);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.webhooks = started.add(new Webhooks(
-                    new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()), registry));
+                    new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()),
+                    world,
+                    registry));
             this.streams = started.add(new StreamsSupervisor(config, generations, groups, resolver::rules, metrics));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {

@@ -97,6 +97,10 @@ public final class Browser implements AutoCloseable {
         return String.valueOf(driver.executeScript("return " + expression));
     }
 
+    void setTimeZone(String zone) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
+    }
+
     void deleteCookies() {
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }

@@ -3,6 +3,8 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
@@ -38,6 +40,7 @@ class FirstAlertIT {
                 ChildProcess up = up();
                 Browser browser = new Browser()) {
             String console = awaitOutput(up, CONSOLE);
+            browser.setTimeZone("Asia/Tokyo");
             browser.follow(console);
             browser.sees("#now-list", "No entity has published yet");
 
@@ -48,8 +51,16 @@ class FirstAlertIT {
             saveAnAlert(browser, receiver.url("/arrivals"));
             publish(up, 8.6);
 
-            assertThat(awaitEvent(receiver, "enter").body()).contains("plain_text", "depot/north-yard");
+            // The verb of the sentence depends on whether the tracker has got the rule or the fix first.
+            JsonNode slack = new ObjectMapper()
+                    .readTree(awaitPost(receiver, " at North Yard on ").body());
             browser.sees("#inspector .event", "enter", "gps/van7");
+            assertThat(slack.at("/blocks/0/text/type").asText()).isEqualTo("plain_text");
+            assertThat(slack.path("text").asText()).startsWith("gps/van7 ").contains(" JST");
+            String link = slack.at("/blocks/1/elements/0/text").asText();
+            browser.follow("about:blank");
+            browser.follow(link.substring("<".length(), link.indexOf('|')));
+            browser.sees("#inspector h2", "gps/van7");
             // On a busy machine, a poll can time out. The browser logs that, and the page polls again.
             assertThat(browser.errors())
                     .allMatch(error -> error.contains("status of 429") || error.contains("status of 503"));
@@ -65,7 +76,7 @@ class FirstAlertIT {
                         "arrives at or leaves depot/north-yard",
                         "Posts the events depot-north-yard/# to the URL in the file");
                 publish(restarted, 8.62);
-                assertThat(awaitEvent(receiver, "exit").body()).contains("gps/van7", "depot/north-yard");
+                awaitPost(receiver, "gps/van7 left North Yard on ");
             }
         }
     }
@@ -96,14 +107,14 @@ class FirstAlertIT {
         browser.sees("#inspector .alerts", "arrives at or leaves depot/north-yard", "Sent to the webhook");
     }
 
-    private static Post awaitEvent(WebhookReceiver receiver, String event) {
-        return await().atMost(TIMEOUT)
-                .until(
-                        () -> receiver.posts().stream()
-                                .filter(post -> post.body().contains("gps/van7: " + event))
-                                .toList(),
-                        posts -> !posts.isEmpty())
-                .get(0);
+    private static Post awaitPost(WebhookReceiver receiver, String text) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(receiver.posts()).extracting(Post::body).anyMatch(body -> body.contains(text)));
+        return receiver.posts().stream()
+                .filter(post -> post.body().contains(text))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void publish(ChildProcess up, double lon) {

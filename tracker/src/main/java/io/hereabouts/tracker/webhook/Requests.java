@@ -3,6 +3,7 @@ package io.hereabouts.tracker.webhook;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookSigningException;
 import io.hereabouts.rules.webhook.BodyTemplate;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
@@ -64,6 +66,7 @@ final class Requests implements AutoCloseable {
 
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(/* selectors= */ 1));
     private final Secrets secrets;
+    private final EntityNames names;
     private final Duration timeout;
 
     /**
@@ -71,8 +74,9 @@ final class Requests implements AutoCloseable {
      *
      * @param threads must start a thread whenever none is free, so that a slow DNS query delays no other webhook
      */
-    Requests(Secrets secrets, Executor threads, Duration timeout) {
+    Requests(Secrets secrets, EntityNames names, Executor threads, Duration timeout) {
         this.secrets = secrets;
+        this.names = names;
         this.timeout = timeout;
         client.setExecutor(threads);
         client.setScheduler(new ScheduledExecutorScheduler("hereabouts-webhook-timeouts", /* daemon= */ true));
@@ -110,11 +114,11 @@ final class Requests implements AutoCloseable {
                         promise::failed));
     }
 
-    /** Makes one attempt to send an event. Blocks only to read the webhook's files. The future never fails. */
+    /** Makes one attempt to send an event. Blocks only to read files and names. The future never fails. */
     CompletableFuture<Outcome> post(WebhookRule rule, Event event) {
         String body;
         try {
-            body = rule.body().isPresent() ? rule.body().get().render(JSON.readTree(event.json())) : event.json();
+            body = bodyOf(rule, event);
         } catch (JsonProcessingException | RuntimeException e) {
             return CompletableFuture.completedFuture(Outcome.refused("the template fails: " + e.getMessage()));
         }
@@ -127,6 +131,22 @@ final class Requests implements AutoCloseable {
         } catch (WebhookSigningException | RuntimeException e) {
             return CompletableFuture.completedFuture(Outcome.failed(describe(e)));
         }
+    }
+
+    private String bodyOf(WebhookRule rule, Event event) throws JsonProcessingException {
+        if (rule.body().isEmpty()) {
+            return event.json();
+        }
+        BodyTemplate template = rule.body().get();
+        ObjectNode members = JSON.readValue(event.json(), ObjectNode.class);
+        if (!template.usesWording()) {
+            return template.render(members);
+        }
+        List<String> ids = Stream.of("entity", "geofence")
+                .filter(members::hasNonNull)
+                .map(member -> members.path(member).asText())
+                .toList();
+        return template.render(rule.wording().addTo(members, names.of(ids)));
     }
 
     private Request request(WebhookRule rule, String id, String body)

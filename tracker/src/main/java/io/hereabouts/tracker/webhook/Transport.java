@@ -35,8 +35,8 @@ final class Transport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
 
     /**
-     * Only DNS queries, files and a producer without metadata block these threads. The pool has no limit, so that one
-     * webhook cannot take all threads; each partition of a webhook has only one attempt in progress.
+     * Only DNS queries, files, the world model and a producer without metadata block these threads. The pool has no
+     * limit, so that one webhook cannot take all threads; each partition of a webhook has only one attempt in progress.
      */
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("hereabouts-webhooks"));
 
@@ -44,10 +44,10 @@ final class Transport implements AutoCloseable {
     private final Producer<byte[], byte[]> producer;
     private final Requests requests;
 
-    Transport(KafkaConnection kafka, TopicCatalogue topics, Secrets secrets) {
+    Transport(KafkaConnection kafka, TopicCatalogue topics, Secrets secrets, EntityNames names) {
         this.topics = topics;
         this.producer = new KafkaProducer<>(kafka.producer("hereabouts-webhooks"));
-        this.requests = new Requests(secrets, threads, Requests.TIMEOUT);
+        this.requests = new Requests(secrets, names, threads, Requests.TIMEOUT);
     }
 
     ExecutorService threads() {

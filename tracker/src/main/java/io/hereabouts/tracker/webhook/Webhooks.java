@@ -3,6 +3,7 @@ package io.hereabouts.tracker.webhook;
 import io.hereabouts.rules.webhook.StoredWebhook;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.HealthCheck;
+import io.hereabouts.world.WorldModel;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
 
     private final WebhookSettings settings;
     private final Secrets secrets;
+    private final EntityNames names;
     private final MeterRegistry registry;
     private final Map<String, Running> byGroup = new ConcurrentHashMap<>();
 
@@ -38,10 +40,11 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
 
     private boolean isClosed;
 
-    /** Creates an instance without webhooks. */
-    public Webhooks(WebhookSettings settings, MeterRegistry registry) {
+    /** Creates an instance without webhooks. The world model supplies the names of entities and geofences. */
+    public Webhooks(WebhookSettings settings, WorldModel world, MeterRegistry registry) {
         this.settings = settings;
         this.secrets = new Secrets(settings.secrets());
+        this.names = new EntityNames(world::entities);
         this.registry = registry;
     }
 
@@ -71,7 +74,7 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
 
     private Running start(StoredWebhook webhook) {
         if (transport == null) {
-            transport = new Transport(settings.kafka(), settings.topics(), secrets);
+            transport = new Transport(settings.kafka(), settings.topics(), secrets, names);
         }
         WebhookMonitor monitor = new WebhookMonitor(webhook.name(), registry);
         try {

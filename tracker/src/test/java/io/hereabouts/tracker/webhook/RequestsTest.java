@@ -13,6 +13,7 @@ import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.testkit.process.WebhookReceiver.Post;
+import io.hereabouts.world.WorldUnavailableException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.crypto.Mac;
@@ -50,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RequestsTest {
 
     private static final Event EVENT = new Event("9678c6890a074076ad3560d336b5447e", "{\"entity\":\"Straße/7\"}");
+    private static final EntityNames NO_NAMES = new EntityNames((ids, each) -> {});
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Path directory;
@@ -59,7 +62,7 @@ class RequestsTest {
     @BeforeAll
     void startClient(@TempDir Path secrets) {
         directory = secrets;
-        requests = new Requests(new Secrets(Optional.of(secrets)), threads, Duration.ofMinutes(2));
+        requests = new Requests(new Secrets(Optional.of(secrets)), NO_NAMES, threads, Duration.ofMinutes(2));
     }
 
     @AfterAll
@@ -102,6 +105,24 @@ class RequestsTest {
         requests.post(Hooks.rule("hook", keys), new Event(EVENT.id(), json)).get();
 
         assertThat(receiver.posts()).extracting(Post::body).containsExactly("van");
+    }
+
+    @Test
+    void shouldSendIdsAndStopAskingWhileTheWorldModelIsUnavailable() throws Exception {
+        AtomicInteger lookups = new AtomicInteger();
+        EntityNames unavailable = new EntityNames((ids, each) -> {
+            lookups.incrementAndGet();
+            throw new WorldUnavailableException("PostGIS is down");
+        });
+        String keys = "events: '#', body: '{{entityName}}', url: '" + receiver.url("/") + "'";
+
+        try (Requests client = new Requests(new Secrets(Optional.empty()), unavailable, threads, Requests.TIMEOUT)) {
+            client.post(Hooks.rule("hook", keys), EVENT).get();
+            client.post(Hooks.rule("hook", keys), EVENT).get();
+        }
+
+        assertThat(receiver.posts()).extracting(Post::body).containsExactly("Straße/7", "Straße/7");
+        assertThat(lookups).hasValue(1);
     }
 
     @Test
@@ -261,7 +282,8 @@ class RequestsTest {
         assertThat(postTo("http://127.0.0.1:" + Ports.free() + "/SECRET"))
                 .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Requests impatient = new Requests(new Secrets(Optional.empty()), threads, Duration.ofMillis(50))) {
+                Requests impatient =
+                        new Requests(new Secrets(Optional.empty()), NO_NAMES, threads, Duration.ofMillis(50))) {
             assertThat(postTo(impatient, "http://127.0.0.1:" + silent.getLocalPort() + "/SECRET")
                             .detail())
                     .startsWith("no answer within");
@@ -303,7 +325,7 @@ class RequestsTest {
         System.setProperty("javax.net.ssl.trustStore", files.keystore().toString());
         System.setProperty("javax.net.ssl.trustStorePassword", Files.readString(files.passwordFile()));
         try {
-            return new Requests(new Secrets(Optional.empty()), threads, Duration.ofMinutes(2));
+            return new Requests(new Secrets(Optional.empty()), NO_NAMES, threads, Duration.ofMinutes(2));
         } finally {
             System.setProperties(before);
         }

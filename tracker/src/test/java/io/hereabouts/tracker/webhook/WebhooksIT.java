@@ -26,6 +26,8 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.testkit.process.WebhookReceiver.Post;
+import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +100,8 @@ class WebhooksIT {
     }
 
     private Webhooks newTracker(SimpleMeterRegistry registry) {
-        return started.add(new Webhooks(new WebhookSettings(kafka, topics, NAMES, Optional.empty()), registry));
+        InMemoryWorld world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+        return started.add(new Webhooks(new WebhookSettings(kafka, topics, NAMES, Optional.empty()), world, registry));
     }
 
     private static ConditionFactory await() {

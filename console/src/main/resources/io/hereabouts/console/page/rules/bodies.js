@@ -1,15 +1,18 @@
 // The body templates with which a webhook posts a message to a chat service. Each shows the message as plain text, so
-// that a device cannot add a link or a mention.
+// that a device cannot add a link or a mention, and ends with a link to the entity's card.
 
 import { isSame, valueAt } from './ruleset.js';
 
-export const DEFAULT_MESSAGE = '{{entity}}: {{event}} {{rule}} {{properties.name}} {{geofence}}';
+export const DEFAULT_MESSAGE = '{{sentence}}';
+
+const OPEN = 'Open in Hereabouts';
+const LINK_LINE = '\n{{link}}';
 
 /**
  * @typedef {object} Preset
  * @property {string} title
  * @property {(text: string) => unknown} body returns the template for a message
- * @property {string} path where a webhook with that template has the message
+ * @property {string} [path] where a webhook has the message, if the template is JSON
  */
 
 /** @type {Record<string, Preset>} */
@@ -17,9 +20,12 @@ export const PRESETS = {
     slack: {
         title: 'Slack',
         body: (text) => ({
-            // Slack shows this text in notifications, and interprets markup in it, so it names nothing of a device.
-            text: '{{collection}} {{rule}}: {{event}}',
-            blocks: [{ type: 'section', text: { type: 'plain_text', text } }],
+            // Slack shows this text in notifications, and interprets markup in it, so it contains no payload.
+            text: '{{sentence}}',
+            blocks: [
+                { type: 'section', text: { type: 'plain_text', text } },
+                { type: 'context', elements: [{ type: 'mrkdwn', text: `<{{link}}|${OPEN}>` }] },
+            ],
         }),
         path: 'body.blocks.0.text.text',
     },
@@ -34,13 +40,14 @@ export const PRESETS = {
                         type: 'AdaptiveCard',
                         version: '1.4',
                         body: [{ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text }] }],
+                        actions: [{ type: 'Action.OpenUrl', title: OPEN, url: '{{link}}' }],
                     },
                 },
             ],
         }),
         path: 'body.attachments.0.content.body.0.inlines.0.text',
     },
-    ntfy: { title: 'ntfy, as plain text', body: (text) => text, path: 'body' },
+    ntfy: { title: 'ntfy, as plain text', body: (text) => text + LINK_LINE },
 };
 
 /**
@@ -51,8 +58,12 @@ export const PRESETS = {
  */
 export function bodyOf(webhook) {
     if (webhook.body == null) return { format: 'json', message: DEFAULT_MESSAGE };
+    if (typeof webhook.body === 'string') {
+        const { body } = webhook;
+        return { format: 'ntfy', message: body.endsWith(LINK_LINE) ? body.slice(0, -LINK_LINE.length) : body };
+    }
     for (const [format, { body, path }] of Object.entries(PRESETS)) {
-        const message = valueAt(webhook, path);
+        const message = path && valueAt(webhook, path);
         if (typeof message === 'string' && isSame(body(message), webhook.body)) return { format, message };
     }
     return null;

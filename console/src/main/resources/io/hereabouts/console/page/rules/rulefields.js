@@ -122,8 +122,16 @@ function control(field, binding) {
         const names = book.rules.filter(({ key }) => key === 'collections').map(({ name }) => name);
         return select([['', 'Anywhere'], ...names.map((name) => [name, `Inside a geofence of ${name}`])], binding);
     }
+    if (field.control === 'zone') {
+        const zones = new Set([binding.value, 'UTC', ...Intl.supportedValuesOf('timeZone')]);
+        return select(
+            [...zones].sort().map((zone) => [zone, zone]),
+            binding,
+        );
+    }
     const { set, ...properties } = binding;
     return h('input.code', {
+        type: field.control ?? 'text',
         ...properties,
         placeholder: field.example ? `such as ${field.example}` : (field.placeholder ?? ''),
         required: Boolean(field.isRequired && !field.unless),

@@ -2,6 +2,7 @@
 // A form changes only the keys whose fields the user has changed, so it keeps everything that it does not know.
 
 import { bodyOf, PRESETS } from './bodies.js';
+import { browserZone, splitHours, withHours } from './hours.js';
 import { isMapping, stagesOf, valueAt } from './ruleset.js';
 
 /** @import { Keys, Rule } from './ruleset.js' */
@@ -22,6 +23,8 @@ import { isMapping, stagesOf, valueAt } from './ruleset.js';
  * @property {string} [example]
  * @property {string} [placeholder] the value that applies if the field is empty
  * @property {string} [absent] the text for a rule without the key; empty by default
+ * @property {() => string} [suggest] returns the text for a rule without the key; unlike `absent`, this text is saved
+ * @property {'time' | 'zone'} [control] a control for a time of day or a time zone, in place of a text field
  * @property {Record<string, string>} [options] the labels of the values to choose from
  * @property {boolean} [isRequired]
  * @property {string} [unless] a field that can be filled in instead of this required field
@@ -69,6 +72,15 @@ const TYPES = {
     stages: {
         read: (value) => (stagesOf(value) ? JSON.stringify(stagesOf(value)) : undefined),
         write: (text) => ({ stages: JSON.parse(text) }),
+    },
+    // The fields of this type are the parts of one condition.
+    timed: {
+        read(value, name) {
+            const cel = scalar(value);
+            return cel && new Map(Object.entries(splitHours(cel))).get(name);
+        },
+        write: (_, { raise, from, until, zone }) =>
+            raise.trim() ? withHours({ raise: raise.trim(), from, until, zone }) : undefined,
     },
     body: {
         read(body, name) {
@@ -150,7 +162,16 @@ const RECEIVER = [
         label: 'Message',
         type: 'body',
         absent: bodyOf({})?.message,
-        hint: 'You can also use {{time}}, {{distance}} and fields such as {{payload.speed}}.',
+        hint: '{{sentence}} says what has happened, and when. You can add fields such as {{payload.speed}}.',
+        isRequired: true,
+        when: isChat,
+    },
+    { name: 'time-zone', label: 'Time zone of the message', control: 'zone', suggest: browserZone, when: isChat },
+    {
+        name: 'console-url',
+        label: 'URL of this console',
+        hint: "Each message links to the entity's card, so its readers must be able to reach this URL.",
+        suggest: () => location.origin + location.pathname,
         isRequired: true,
         when: isChat,
     },
@@ -206,7 +227,34 @@ export const FORMS = {
         example: 'A garage is nearly full, or a van is too fast.',
         name: 'alarm',
         fields: [
-            { name: 'raise', label: 'Raise when', example: 'payload.free < 5', isRequired: true },
+            {
+                name: 'raise',
+                label: 'Raise when',
+                type: 'timed',
+                example: 'payload.free < 5',
+                hint: 'properties.capacity reads a property of the entity, and user_properties.unit one of the message.',
+                isRequired: true,
+            },
+            { name: 'from', path: 'raise', label: 'Only from this time of day', type: 'timed', control: 'time' },
+            {
+                name: 'until',
+                path: 'raise',
+                label: 'Until this time of day',
+                type: 'timed',
+                control: 'time',
+                hint: 'The hours may span midnight. Without "Clear when", a message outside them clears the alarm.',
+                isRequired: true,
+                when: ({ from }) => Boolean(from),
+            },
+            {
+                name: 'zone',
+                path: 'raise',
+                label: 'Time zone of these hours',
+                type: 'timed',
+                control: 'zone',
+                suggest: browserZone,
+                when: ({ from }) => Boolean(from),
+            },
             {
                 name: 'clear',
                 label: 'Clear when',
@@ -355,7 +403,8 @@ export const pathOf = ({ name, path }) => path ?? name;
 export function valuesIn(fields, keys) {
     const entries = fields.map((field) => {
         const value = valueAt(keys, pathOf(field));
-        return [field.name, value == null ? (field.absent ?? '') : TYPES[field.type ?? 'text'].read(value, field.name)];
+        const absent = field.suggest?.() ?? field.absent ?? '';
+        return [field.name, value == null ? absent : TYPES[field.type ?? 'text'].read(value, field.name)];
     });
     return Object.fromEntries(entries.filter(([, text]) => text !== undefined));
 }
@@ -393,8 +442,10 @@ export function keysFrom(fields, values, original) {
     let keys = original;
     for (const field of fields) {
         const [before, text] = [initial, values].map((each) => (applies(field, each) ? each[field.name].trim() : ''));
-        if (text === before) continue;
-        const value = text || field.type === 'body' ? TYPES[field.type ?? 'text'].write(text, values) : undefined;
+        const isSuggested = field.suggest && text && valueAt(original, pathOf(field)) == null;
+        if (text === before && !isSuggested) continue;
+        const isPart = field.type === 'body' || field.type === 'timed';
+        const value = text || isPart ? TYPES[field.type ?? 'text'].write(text, values) : undefined;
         keys = withValue(keys, pathOf(field).split('.'), value) ?? {};
     }
     return keys;
@@ -445,6 +496,8 @@ export function locate(reason, { key, name }, fields) {
     const prefix = key === 'publish' ? /^publish\[\d+]\./.exec(reason)?.[0] : `${key}.${name}.`;
     if (!prefix || !reason.startsWith(prefix)) return undefined;
     const [, path, text] = /^([\w.-]+)\S*: (.*)/s.exec(reason.slice(prefix.length)) ?? [];
-    const field = fields.findLast((each) => `${path}.`.startsWith(`${pathOf(each)}.`));
+    const field =
+        fields.find((each) => each.name === path) ??
+        fields.findLast((each) => `${path}.`.startsWith(`${pathOf(each)}.`));
     return field && { field, text };
 }

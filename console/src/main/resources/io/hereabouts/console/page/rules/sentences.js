@@ -2,6 +2,7 @@
 
 import { bodyOf, PRESETS } from './bodies.js';
 import { h } from '../common/dom.js';
+import { splitHours } from './hours.js';
 import { idOf, stagesOf, textAt, valueAt } from './ruleset.js';
 import { count, number } from '../common/values.js';
 
@@ -79,10 +80,12 @@ function collection(keys) {
 
 /** @param {Keys} keys */
 function alarm(keys) {
-    const [raise, clear, seconds, sites] = ['raise', 'clear', 'for', 'collection'].map((key) => textAt(keys, key));
+    const { raise, from, until, zone } = splitHours(textAt(keys, 'raise'));
+    const [clear, seconds, sites] = ['clear', 'for', 'collection'].map((key) => textAt(keys, key));
     return [
         say`Raises an alarm when ${code(raise)}${onTopic(keys)}`,
         Number(seconds) > 0 && say` for ${duration(seconds)}`,
+        from && ` between ${from} and ${until} (${zone})`,
         sites && say` inside a geofence of ${code(sites)}`,
         clear ? say`, and clears it when ${code(clear)}.` : ', and clears it when that ends.',
     ];

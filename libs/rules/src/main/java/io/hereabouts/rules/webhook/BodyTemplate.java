@@ -13,11 +13,14 @@ import com.samskivert.mustache.Template;
 import io.hereabouts.model.text.Spelling;
 import java.io.Writer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +48,7 @@ public final class BodyTemplate {
             .withCollector(new JsonMembers())
             .withFormatter(value -> value instanceof TextNode text ? text.textValue() : value.toString());
 
-    /** The members that an event can have. */
-    private static final List<String> MEMBERS = List.of(
+    private static final List<String> EVENT_MEMBERS = List.of(
             "event",
             "entity",
             "geofence",
@@ -61,10 +63,16 @@ public final class BodyTemplate {
             "distance",
             "reason",
             "replayed",
+            "late",
             "neverHeard");
+
+    /** The names that a template can use outside a section. */
+    private static final List<String> MEMBERS = Stream.concat(EVENT_MEMBERS.stream(), EventWording.VARIABLES.stream())
+            .toList();
 
     private final JsonNode shape;
     private final Map<String, Template> templates = new HashMap<>();
+    private final Set<String> usedNames = new HashSet<>();
 
     private BodyTemplate(JsonNode shape) {
         this.shape = shape;
@@ -95,13 +103,22 @@ public final class BodyTemplate {
         if (node.isTextual()) {
             try {
                 Template template = MUSTACHE.compile(node.textValue());
-                template.visit(new NoPartials());
+                template.visit(new UsedNames());
                 template.visit(new KnownMembers());
                 templates.put(node.textValue(), template);
             } catch (MustacheException | IndexOutOfBoundsException e) {
                 throw new IllegalArgumentException("is not a Mustache template: " + e.getMessage(), e);
             }
         }
+    }
+
+    /** Returns whether the template has a variable of {@link EventWording}, which the event itself lacks. */
+    public boolean usesWording() {
+        return EventWording.VARIABLES.stream().anyMatch(usedNames::contains);
+    }
+
+    boolean usesLink() {
+        return usedNames.contains(EventWording.LINK);
     }
 
     public String contentType() {
@@ -220,6 +237,25 @@ public final class BodyTemplate {
         public boolean visitInvertedSection(String name) {
             visitVariable(name);
             return true;
+        }
+    }
+
+    /** Collects the names of all tags, including those inside sections. */
+    private final class UsedNames extends NoPartials {
+        @Override
+        public void visitVariable(String name) {
+            usedNames.add(name);
+        }
+
+        @Override
+        public boolean visitSection(String name) {
+            visitVariable(name);
+            return true;
+        }
+
+        @Override
+        public boolean visitInvertedSection(String name) {
+            return visitSection(name);
         }
     }
 

@@ -1,9 +1,11 @@
 package io.hereabouts.rules.webhook;
 
+import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.time.ZoneId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,6 +19,7 @@ import java.util.regex.Pattern;
  * @param urlFile the file that contains the URL, if that URL is a secret
  * @param secretFile the file that contains the secrets with which requests are signed
  * @param body the template of the requests' bodies; without it, the body is the event
+ * @param wording supplies the variables for people that {@code body} can use
  * @param replayed whether the events of replayed fixes are sent too
  * @param skip the ids of events that become dead letters instead of being sent
  */
@@ -27,6 +30,7 @@ public record WebhookRule(
         Optional<String> urlFile,
         Optional<String> secretFile,
         Optional<BodyTemplate> body,
+        EventWording wording,
         boolean replayed,
         Set<String> skip) {
 
@@ -34,6 +38,9 @@ public record WebhookRule(
     public static final int MAX_WEBHOOKS = 50;
 
     private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._/-]{1,255}");
+
+    /** Excludes credentials, a fragment, and the characters that end a link in a chat message. */
+    private static final Pattern CONSOLE_URL = Pattern.compile("(?i)https?://[\\w.:/~%\\[\\]-]{1,255}");
 
     /** The hosts of Slack and Teams, whose URLs let anybody post. */
     private static final Pattern CHAT_HOST =
@@ -51,10 +58,17 @@ public record WebhookRule(
         Optional<String> secretFile = entry.parsed("secret-file", WebhookRule::file);
         Optional<BodyTemplate> body =
                 entry.textOrJson("body").flatMap(text -> entry.attempt("body", () -> BodyTemplate.parse(text)));
+        EventWording wording = new EventWording(
+                entry.parsed("time-zone", TimeFormat::zone).orElse(ZoneId.of("UTC")),
+                entry.parsed("console-url", WebhookRule::consoleUrl));
+        if (body.filter(BodyTemplate::usesLink).isPresent() && !entry.has("console-url")) {
+            entry.problem("console-url", "is missing, but the body has {{link}}");
+        }
         boolean replayed = entry.flag("replayed");
         Set<String> skip = Set.copyOf(entry.texts("skip"));
         entry.refuseUnknownKeys();
-        return events.map(filter -> new WebhookRule(name, filter, url, urlFile, secretFile, body, replayed, skip));
+        return events.map(
+                filter -> new WebhookRule(name, filter, url, urlFile, secretFile, body, wording, replayed, skip));
     }
 
     private static TopicFilter events(String text) {
@@ -72,6 +86,14 @@ public record WebhookRule(
                     + " put the URL into a file, and name that file in 'url-file'");
         }
         return url;
+    }
+
+    private static String consoleUrl(String text) {
+        if (!CONSOLE_URL.matcher(text).matches()) {
+            throw new IllegalArgumentException("expected the URL at which browsers reach the console, such as"
+                    + " https://console.example.org, without credentials, '?' and '#'");
+        }
+        return text;
     }
 
     private static String file(String path) {

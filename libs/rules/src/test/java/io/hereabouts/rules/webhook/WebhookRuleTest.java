@@ -59,6 +59,9 @@ class WebhookRuleTest {
                 "events: '#', url-file: '../SECRET' | .url-file: expected the path of a file",
                 "events: '#', url-file: 'https://example.org/SECRET' | .url-file: expected the path of a file",
                 "events: '#', url-file: a, secret-file: whsec_SECRET | .secret-file: is a secret",
+                "events: '#', url-file: a, time-zone: Berlin | .time-zone: 'Berlin' is not a time zone",
+                "events: '#', url-file: a, console-url: 'https://a:SECRET@b/' | .console-url: expected the URL",
+                "events: '#', url-file: a, body: '{{#rule}}{{link}}{{/rule}}' | .console-url: is missing",
                 "events: '#', url-file: a, body: '{{#a}}' | .body: is not a Mustache template"
             })
     void shouldRefuseAnInvalidRuleWithoutQuotingASecret(String keys, String problem) {
