@@ -11,7 +11,7 @@ const { fetchTrack, indexAt, linesOf } = await import('#page/history/fixes.js');
 const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/history/range.js');
 const { filterFor, recordingNotices, withStoredRules } = await import('#page/history/recording.js');
 const { book } = await import('#page/rules/rulebook.js');
-const { columnsOf, measuresOf, narrowed, totalOf } = await import('#page/history/series.js');
+const { askForSeries, columnsOf, measuresOf, narrowed, totalOf } = await import('#page/history/series.js');
 const { state } = await import('#page/common/state.js');
 const { duration, shortClock, tickLabel } = await import('#page/common/time.js');
 const { loadVisits } = await import('#page/history/visits.js');
@@ -54,7 +54,14 @@ describe('range.js', () => {
 
 describe('series.js', () => {
     const json = (topic, payload) => ({ topic, encoding: 'json', payload });
-    const step = (clock, mean = 1, count = 1) => ({ time: iso(clock), count, mean, min: mean - 1, max: mean + 1 });
+    const step = (clock, mean = 1, weight = 1) => ({
+        time: iso(clock),
+        mean,
+        min: mean - 1,
+        max: mean + 1,
+        sum: 2 * mean,
+        weight,
+    });
 
     it('should offer only numbers, with ids and coordinates last', () => {
         const payload = { vehicle_id: 7, lat: 52, humid: '3.5', engine: { rpm: 900 }, speed: 4, door: 'open' };
@@ -62,6 +69,10 @@ describe('series.js', () => {
             [...measuresOf([json('a', payload)], true).keys()],
             ['speed', 'humid', 'engine.rpm', 'vehicle_id', 'lat'],
         );
+    });
+
+    it('should offer booleans', () => {
+        assert.deepEqual([...measuresOf([json('a', { open: false, note: null })], true).keys()], ['open']);
     });
 
     it('should not mix the bare numbers of different topic names', () => {
@@ -80,13 +91,31 @@ describe('series.js', () => {
         assert.deepEqual([part(), part('01:00', '22:00')], [null, null]);
     });
 
+    it('should keep the last hour of a day with 25 hours when it asks for finer steps', () => {
+        const day = rangeAround(Date.parse('2024-10-27T12:00Z'));
+        const series = [{ time: new Date(day.from).toISOString() }];
+        assert.deepEqual(narrowed({ from: 0, to: 2 * day.to }, { step: 86_400, series }), day);
+    });
+
+    it("should ask in the browser's time zone, and in UTC if the server does not know that zone", async () => {
+        const zones = [];
+        globalThis.fetch = async (url) => {
+            zones.push(new URL(url, 'http://console.example').searchParams.get('timeZone'));
+            return zones.length > 1
+                ? Response.json({})
+                : Response.json({ error: 'timeZone: unknown' }, { status: 400 });
+        };
+        await askForSeries({ entity: 'van/7' }, DAY, { field: 'speed' });
+        assert.deepEqual(zones, ['Europe/Berlin', 'UTC']);
+    });
+
     it('should interrupt the line where values are missing', () => {
         const series = ['08:00', '08:05', '08:10', '12:00'].map((clock, index) => step(clock, index));
         assert.deepEqual(columnsOf(series).at(-1), [0, 1, 2, null, 3]);
     });
 
-    it('should weight the total mean by the number of values', () => {
-        assert.deepEqual(totalOf([step('08:00', 10, 3), step('08:05', 50)]), { mean: 20, min: 9, max: 51 });
+    it('should weight the total mean by the weights of the steps', () => {
+        assert.deepEqual(totalOf([step('08:00', 10, 3), step('08:05', 50)]), { mean: 20, min: 9, max: 51, sum: 120 });
     });
 });
 

@@ -7,6 +7,7 @@ import io.hereabouts.runtime.settings.DurationConverter;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -108,9 +109,10 @@ public final class HistoryCommand {
 
     @Command(
             name = "series",
-            description = "Shows the mean, minimum and maximum of a field over time.",
+            description = "Shows the mean, minimum, maximum and sum of a field over time.",
             footer = {
                 "hereabouts history series van/7 --field speed --step 5m",
+                "hereabouts history series sensor/102 --field speed --weight vehicles",
                 "hereabouts history series --neighborhood near.json --field speed --since 7d"
             })
     static final class Series extends HistoryQuery {
@@ -128,17 +130,32 @@ public final class HistoryCommand {
                 names = "--field",
                 required = true,
                 paramLabel = "NAME",
-                description = "a number in the payload, such as speed or engine.rpm; '.' if the payload is a number")
+                description =
+                        "a number or boolean in the payload, such as speed or engine.rpm; '.' for the whole payload")
         private String field = "";
 
         @Option(
                 names = "--step",
                 paramLabel = "DURATION",
-                description = "length of a step, such as 5m or 1h, or in seconds; the default gives at most 300 steps")
+                description =
+                        "length of a step on the local clock, such as 5m or 1d, or in seconds; the default gives at"
+                                + " most 300 steps")
         private @Nullable String step;
 
         @Option(names = "--topic", paramLabel = "FILTER", description = "only messages that match this topic filter")
         private @Nullable String topic;
+
+        @Option(
+                names = "--filter",
+                paramLabel = "EXPRESSION",
+                description = "only messages for which this CEL expression is true, such as 'payload.speed >= 0'")
+        private @Nullable String filter;
+
+        @Option(
+                names = "--weight",
+                paramLabel = "NAME",
+                description = "a field that weights the mean; messages without a positive weight are omitted")
+        private @Nullable String weight;
 
         @Override
         public Integer call() throws Exception {
@@ -148,6 +165,9 @@ public final class HistoryCommand {
             parameter("entity", entity);
             parameter("field", field);
             parameter("topic", topic);
+            parameter("filter", filter);
+            parameter("weight", weight);
+            parameter("timeZone", ZoneId.systemDefault());
             parameter("step", step == null ? null : seconds(step));
             String descriptor = neighborhood == null ? null : InputText.read("--neighborhood", neighborhood);
             return print(Listing.SERIES, "/api/history/series", descriptor);

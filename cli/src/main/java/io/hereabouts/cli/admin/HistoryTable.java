@@ -19,6 +19,10 @@ import java.util.Locale;
 final class HistoryTable implements Export {
 
     private static final int MAX_PAYLOAD_CHARACTERS = 60;
+    private static final MathContext MEAN_DIGITS = MathContext.DECIMAL32;
+
+    /** Shows large counts exactly, but hides the rounding error of a sum such as 0.1 + 0.2. */
+    private static final MathContext SUM_DIGITS = new MathContext(15);
 
     private final Listing listing;
     private final List<String> columns;
@@ -38,7 +42,7 @@ final class HistoryTable implements Export {
             case TRACK -> List.of("time", "lon", "lat", "topic", "payload");
             case VISITS -> List.of("entity", "geofence", "geofenceName", "collection", "entered", "left", "seconds");
             case ENTITIES -> List.of("entity", "first", "last", "fixes");
-            case SERIES -> List.of("time", "count", "mean", "min", "max");
+            case SERIES -> List.of("time", "count", "mean", "min", "max", "sum");
             case EVENTS -> List.of("time", "event", "rule", "entity", "geofence", "geofenceName");
         };
         table.row(columns.stream().map(HistoryTable::heading).toArray());
@@ -86,14 +90,15 @@ final class HistoryTable implements Export {
         return switch (column) {
             case "time", "entered", "left", "first", "last" -> times.format(Instant.parse(value.asText()));
             case "seconds" -> clock(Duration.ofSeconds(value.asLong()));
-            case "mean" ->
-                value.decimalValue()
-                        .round(MathContext.DECIMAL32)
-                        .stripTrailingZeros()
-                        .toPlainString();
+            case "mean" -> rounded(value, MEAN_DIGITS);
+            case "sum" -> rounded(value, SUM_DIGITS);
             case "min", "max" -> Decimals.format(value.asDouble());
             default -> value.asText();
         };
+    }
+
+    private static String rounded(JsonNode number, MathContext digits) {
+        return number.decimalValue().round(digits).stripTrailingZeros().toPlainString();
     }
 
     private static String clock(Duration stay) {

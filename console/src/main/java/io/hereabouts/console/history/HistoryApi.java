@@ -42,7 +42,7 @@ public final class HistoryApi {
             new Shares("queries of the history", HistoryDatabase.QUERY_CONNECTIONS - EVENT_CONNECTIONS, WAIT);
 
     /** Limits the costly requests among {@link #queries}, so that the track of one entity need not wait for them. */
-    private final Shares scans = new Shares("downloads and spatial queries of the history", 2, WAIT);
+    private final Shares scans = new Shares("downloads, spatial and filtered queries of the history", 2, WAIT);
 
     public HistoryApi(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
         this.messages = new MessageEndpoints(history, state, world, limits);
@@ -68,7 +68,7 @@ public final class HistoryApi {
                 handler.answer(permitted, parameters, answer);
                 return null;
             };
-            Routes.Endpoint limited = isSpatial || answer.isWholeFile()
+            Routes.Endpoint limited = isSpatial || answer.isWholeFile() || parameters.has("filter")
                     ? Routes.limited(scans, Routes.limited(queries, query))
                     : Routes.limited(listing == Listing.EVENTS ? eventSearches : queries, query);
             try {

@@ -2,13 +2,18 @@ package io.hereabouts.console.history;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.QueryParser;
+import io.hereabouts.history.Measure;
+import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.schemas.expression.ContentFilter;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +91,24 @@ record HistoryParameters(Map<String, String> values, Instant now) {
         return new TimeRange(from, to);
     }
 
-    /** Returns the step of a series. The default is the shortest round duration that gives at most 300 steps. */
-    Duration step() {
+    /** Returns the parameters {@code field}, {@code filter} and {@code weight} of a series. */
+    Measure measure() {
+        return new Measure(
+                Request.required("field", text("field")),
+                read("filter", HistoryParameters::filter).orElse(null),
+                text("weight"));
+    }
+
+    private static ContentFilter filter(String expression) {
+        ContentFilter filter = ContentFilter.compile(expression);
+        if (filter.readsUserProperties()) {
+            throw new IllegalArgumentException("user properties are not recorded; use topic, entity or payload");
+        }
+        return filter;
+    }
+
+    /** Returns the steps of a series. The default is the shortest round duration that gives at most 300 steps. */
+    Steps steps() {
         TimeRange range = range();
         double seconds = Duration.between(range.from(), range.to()).toMillis() / 1_000.0;
         long step = number("step", 1, Integer.MAX_VALUE)
@@ -100,7 +121,8 @@ record HistoryParameters(Map<String, String> values, Instant now) {
                     "step: gives more than " + MAX_STEPS + " steps; choose at least " + shortest
                             + " seconds, or a shorter range");
         }
-        return Duration.ofSeconds(step);
+        return new Steps(
+                Duration.ofSeconds(step), read("timeZone", TimeFormat::zone).orElse(ZoneOffset.UTC));
     }
 
     private static long roundUp(double seconds) {

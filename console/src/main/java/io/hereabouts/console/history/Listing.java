@@ -8,7 +8,7 @@ public enum Listing {
     TRACK("features", "time,lon,lat,topic,replayed,encoding,payload"),
     VISITS("visits", "entity,geofence,geofenceName,collection,entered,left,seconds,replayed"),
     ENTITIES("entities", "entity,first,last,fixes"),
-    SERIES("series", "time,count,mean,min,max"),
+    SERIES("series", "time,count,mean,min,max,sum,weight"),
     EVENTS("events", "time,event,rule,entity,geofence,geofenceName,since,distance,reason,replayed,late,payload,id");
 
     private final String member;

@@ -10,8 +10,11 @@ import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.HistoryQueries.Presence;
+import io.hereabouts.history.Measure;
 import io.hereabouts.history.MessageSelection;
 import io.hereabouts.history.Page;
+import io.hereabouts.history.Series;
+import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.history.TrackPoint;
 import io.hereabouts.model.entity.EntityId;
@@ -35,7 +38,6 @@ import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -136,22 +138,25 @@ final class MessageEndpoints {
 
     void seriesOfEntity(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
         EntityId entity = Request.required("entity", parameters.id("entity"));
-        String field = Request.required("field", parameters.text("field"));
+        Measure measure = parameters.measure();
+        Steps steps = parameters.steps();
         MessageSelection messages = new MessageSelection(parameters.range(), List.of(entity), null, topic(parameters));
-        Pages series = series(messages, field, parameters.step(), answer);
-        answer.warnIfEmpty(() -> misspellings
-                .ofEntity(request, "entity", entity)
-                .or(() -> Optional.of(misspellings.ofField(request, field, List.of(entity)))));
-        answer.warnIfEmpty(() -> otherDay(entity, parameters.range()));
-        answer.send(coverage(entity, parameters), series);
+        Coverage coverage = coverage(entity, parameters);
+        Series series = history.series(messages, measure, steps);
+        answer.warnIfEmpty(() -> series.warning()
+                .or(() -> misspellings.ofEntity(request, "entity", entity))
+                .or(() -> Optional.of(misspellings.ofField(request, measure.field(), List.of(entity)))));
+        answer.warnIfEmpty(
+                () -> series.warning().isPresent() ? Optional.empty() : otherDay(entity, parameters.range()));
+        answer.send(coverage, pageOf(series, steps, answer));
     }
 
     void seriesOfNeighborhood(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
         request.caller().require(Permission.READ_WORLD);
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        String field = Request.required("field", parameters.text("field"));
-        Duration step = parameters.step();
+        Measure measure = parameters.measure();
+        Steps steps = parameters.steps();
         Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, NO_POSITIONS);
         List<CategoryWarning> warnings = CategoryWarning.in(descriptor, resolution, world);
         if (!warnings.isEmpty()) {
@@ -163,17 +168,19 @@ final class MessageEndpoints {
                 .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
                 .orElse(null);
         MessageSelection messages = new MessageSelection(parameters.range(), members, area, topic(parameters));
-        answer.warnIfEmpty(() -> Optional.of(
-                members != null && members.isEmpty()
-                        ? "the neighborhood has no entities"
-                        : misspellings.ofField(request, field, resolution.selected())));
-        answer.send(coverage(null, parameters), series(messages, field, step, answer));
+        Coverage coverage = coverage(null, parameters);
+        Series series = history.series(messages, measure, steps);
+        answer.warnIfEmpty(() -> members != null && members.isEmpty()
+                ? Optional.of("the neighborhood has no entities")
+                : series.warning()
+                        .or(() -> Optional.of(misspellings.ofField(request, measure.field(), resolution.selected()))));
+        answer.send(coverage, pageOf(series, steps, answer));
     }
 
-    private Pages series(MessageSelection messages, String field, Duration step, HistoryAnswer answer) {
-        answer.json().put("step", step.toSeconds());
+    private static Pages pageOf(Series series, Steps steps, HistoryAnswer answer) {
+        answer.json().put("step", steps.length().toSeconds());
         return (after, limit) -> new Pages.Items(
-                history.series(messages, field, step).stream()
+                series.steps().stream()
                         .<ObjectNode>map(Request.JSON::valueToTree)
                         .toList(),
                 null);

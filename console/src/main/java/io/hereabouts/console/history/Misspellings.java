@@ -72,7 +72,7 @@ final class Misspellings {
         if (path.length() > MAX_FIELD_LENGTH) {
             return;
         }
-        if (Decimals.isDecimal(value.asText())) {
+        if (value.isBoolean() || Decimals.isDecimal(value.asText())) {
             fields.add(path.isEmpty() ? "." : path);
         }
         value.forEachEntry((name, inner) -> addNumbers(path.isEmpty() ? name : path + "." + name, inner, fields));

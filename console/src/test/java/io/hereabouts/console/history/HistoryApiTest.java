@@ -53,6 +53,7 @@ class HistoryApiTest {
                     .limit(HistoryDatabase.QUERY_CONNECTIONS)
                     .toList();
             await().until(paused::hasQueuedThreads);
+            var filtered = send(console, "history/series?entity=a&field=a&filter=true", "");
 
             var card = Stream.of("events", "history/track/a", "history/visits", "history/series?entity=a&field=a")
                     .map(path -> send(console, path, ""))
@@ -60,7 +61,9 @@ class HistoryApiTest {
 
             assertThat(card).map(each -> each.get().statusCode()).containsOnly(200);
             assertThat(paused.getQueueLength()).isOne();
+            assertThat(filtered).isNotDone();
             paused.release(costly.size());
+            assertThat(filtered.get().statusCode()).isEqualTo(200);
             assertThat(costly).map(each -> each.get().statusCode()).containsOnly(200);
         }
     }

@@ -20,11 +20,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HistoryParametersFuzzTest {
 
     private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(2), 64L << 20);
-    private static final List<String> NAMES = List.of("from", "to", "step", "simplify", "entity", "after");
+    private static final List<String> NAMES = List.of("from", "to", "step", "simplify", "entity", "after", "timeZone");
 
     static Stream<Arguments> seeds() {
         return Stream.of(
-                        "2024-03-04T09:00:00Z&2024-03-04T12:00:00.5+01:00&300&2.5&van/7&1709542800000_5",
+                        "2024-03-04T09:00:00Z&2024-03-04T12:00:00.5+01:00&300&2.5&van/7&1709542800000_5&Europe/Berlin",
+                        "&&&&&&+99:00",
                         "0000-01-01T00:00:00Z&9999-12-31T23:59:59.999Z",
                         "&0000-01-01T00:00:00Z&2147483647",
                         "+999999999-12-31T23:59:59-18:00",
@@ -47,7 +48,8 @@ class HistoryParametersFuzzTest {
         try {
             TimeRange range = parameters.range();
             assertThat(range.from()).isAfterOrEqualTo(TimeRange.ALL.from());
-            assertThat(Duration.between(range.from(), range.to()).dividedBy(parameters.step()))
+            assertThat(Duration.between(range.from(), range.to())
+                            .dividedBy(parameters.steps().length()))
                     .isLessThanOrEqualTo(HistoryParameters.MAX_STEPS);
             assertThat(parameters.tolerance()).isFinite().isNotNegative();
             parameters.id("entity");

@@ -8,18 +8,15 @@ import io.hereabouts.model.geofence.Location;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -51,9 +48,6 @@ public final class HistoryQueries {
 
     /** The fixes of one entity in an area: the times of the first and the last, and their number. */
     public record Presence(String entity, Instant first, Instant last, long fixes) {}
-
-    /** The values of a field in the step of a series that begins at {@code time}. */
-    public record Step(Instant time, long count, double mean, double min, double max) {}
 
     public record ListedEvent(Cursor cursor, RecordedEvent event) {}
 
@@ -172,35 +166,21 @@ public final class HistoryQueries {
     }
 
     /**
-     * Summarizes a numeric field of JSON payloads in steps of equal length, which are counted from 1970-01-01T00:00Z.
-     * Steps without a value are omitted. The caller must limit the number of steps in the range.
-     *
-     * @param field a name such as {@code speed}, a path such as {@code engine.rpm}, or {@code .} for the whole payload
-     * @param step at least 1 ms
+     * Summarizes a field of JSON payloads in steps. The caller must limit the number of steps in the range. The query's
+     * deadline also bounds the cost of the measure's filter, because the deadline is checked before each message.
      */
-    public List<Step> series(MessageSelection messages, String field, Duration step) throws HistoryException {
-        long millis = step.toMillis();
+    public Series series(MessageSelection messages, Measure measure, Steps steps) throws HistoryException {
         return database.read(sql -> {
-            SortedMap<Long, DoubleSummaryStatistics> steps = new TreeMap<>();
-            messages.scan(sql, bounded("payload") + ", " + bounded("raw_payload"), row -> {
-                byte[] raw = row.getBytes(6);
-                String json = raw == null ? row.getString(5) : JsonPayloads.anyTextOf(raw);
-                long start = Math.floorDiv(sql.time(row, 1).toEpochMilli(), millis) * millis;
+            SeriesBuilder series = new SeriesBuilder(measure, steps);
+            messages.scan(sql, "entity, topic, " + bounded("payload") + ", " + bounded("raw_payload"), row -> {
+                byte[] raw = row.getBytes(8);
+                String json = raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
                 if (json != null) {
-                    JsonPayloads.numberOf(json, field)
-                            .ifPresent(value -> steps.computeIfAbsent(start, absent -> new DoubleSummaryStatistics())
-                                    .accept(value));
+                    series.add(sql.time(row, 1), row.getString(5), row.getString(6), json);
                 }
                 return true;
             });
-            List<Step> series = new ArrayList<>();
-            steps.forEach((start, values) -> series.add(new Step(
-                    Instant.ofEpochMilli(start),
-                    values.getCount(),
-                    values.getAverage(),
-                    values.getMin(),
-                    values.getMax())));
-            return series;
+            return series.build();
         });
     }
 

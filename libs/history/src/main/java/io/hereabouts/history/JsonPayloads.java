@@ -18,8 +18,8 @@ final class JsonPayloads {
     private static final int MAX_DEPTH = 64;
     private static final String FIRST_CHARACTERS = "{[\"-0123456789tfn \t\r\n";
 
-    /** Larger numbers are ignored, because their sum could overflow. Devices send them to mean "no value". */
-    private static final double MAX_MAGNITUDE = 1e200;
+    /** Larger numbers are ignored, because weighted sums could overflow. Devices send them to mean "no value". */
+    private static final double MAX_MAGNITUDE = 1e100;
 
     /** The length of the longest exponent that PostgreSQL's type numeric always accepts, as in {@code e-999}. */
     private static final int MAX_EXPONENT_LENGTH = 5;
@@ -83,14 +83,20 @@ final class JsonPayloads {
     }
 
     /**
-     * Returns the value of a field if it is a number, or a string that contains a number.
+     * Returns the value of a field if it is a number or a string that contains a number. A boolean is 0 or 1.
      *
      * @param field a name such as {@code speed}, a path such as {@code engine.rpm}, or {@code .} for the whole payload
      */
     static OptionalDouble numberOf(String json, String field) {
         try (JsonParser parser = JSON.createParser(json)) {
             parser.nextToken();
-            if (!(field.equals(".") || moveTo(parser, field)) || !Decimals.isDecimal(parser.getText())) {
+            if (!(field.equals(".") || moveTo(parser, field))) {
+                return OptionalDouble.empty();
+            }
+            if (parser.currentToken().isBoolean()) {
+                return OptionalDouble.of(parser.getBooleanValue() ? 1 : 0);
+            }
+            if (!Decimals.isDecimal(parser.getText())) {
                 return OptionalDouble.empty();
             }
             double value = Double.parseDouble(parser.getText());

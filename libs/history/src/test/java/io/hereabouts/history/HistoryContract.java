@@ -17,15 +17,16 @@ import io.hereabouts.history.HistoryException.Reason;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
 import io.hereabouts.history.HistoryQueries.Presence;
-import io.hereabouts.history.HistoryQueries.Step;
 import io.hereabouts.history.HistoryQueries.Visit;
 import io.hereabouts.history.HistoryQueries.VisitSelection;
+import io.hereabouts.history.Series.Step;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TaskHeader;
@@ -34,6 +35,8 @@ import io.hereabouts.schemas.record.Framing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,6 +72,8 @@ abstract class HistoryContract {
     static final HistoryRule FLEET = rule("fleet/#", 3);
     static final HistoryRule ALL_EVENTS = new HistoryRule("events", Recording.EVENTS, 3);
     private static final Instant LONG_AGO = Instant.parse("2017-03-01T08:00:00Z");
+    private static final Steps HOURS = new Steps(Duration.ofHours(1), ZoneOffset.UTC);
+    private static final MessageSelection ALL_MESSAGES = new MessageSelection(TimeRange.ALL, null, null, null);
 
     private final List<String> deadLetters = new ArrayList<>();
     private Dialect dialect;
@@ -233,14 +238,125 @@ abstract class HistoryContract {
                         each -> each.time.truncatedTo(ChronoUnit.HOURS),
                         TreeMap::new,
                         Collectors.summarizingInt(Sent::speed)))
-                .forEach((hour, all) ->
-                        hours.add(new Step(hour, all.getCount(), all.getAverage(), all.getMin(), all.getMax())));
+                .forEach((hour, all) -> hours.add(new Step(
+                        hour,
+                        all.getCount(),
+                        all.getAverage(),
+                        all.getMin(),
+                        all.getMax(),
+                        all.getSum(),
+                        all.getCount())));
         assertThat(queries.series(
-                        new MessageSelection(range, members, circle, TopicFilter.parse("+/a")),
-                        "speed",
-                        Duration.ofHours(1)))
+                                new MessageSelection(range, members, circle, TopicFilter.parse("+/a")),
+                                Measure.of("speed"),
+                                HOURS)
+                        .steps())
                 .hasSize(3)
                 .isEqualTo(hours);
+    }
+
+    @Test
+    void shouldSummarizeOnlyTheMessagesThatPassTheFilter() throws Exception {
+        recordAtNoon("{'speed': 83}", "{'speed': -1}", "{'speed': 17, 'ok': true, 'note': '\\u0000'}");
+
+        assertThat(speeds("payload.speed >= 0", null).steps()).containsExactly(new Step(NOON, 2, 50, 17, 83, 100, 2));
+        assertThat(speeds("payload.ok", null).steps()).map(Step::sum).containsExactly(17.0);
+        assertThat(speeds("topic == 'fleet/1' && entity == 'van/7'", null).steps())
+                .map(Step::sum)
+                .containsExactly(-1.0);
+    }
+
+    @Test
+    void shouldWeightTheMeanAndOmitMessagesWithoutAPositiveWeight() throws Exception {
+        recordAtNoon(
+                "{'speed': 80, 'vehicles': 1}",
+                "{'speed': 10, 'vehicles': '13'}",
+                "{'speed': -1, 'vehicles': 0}",
+                "{'speed': 200, 'vehicles': -1}",
+                "{'speed': 300}",
+                "{'vehicles': 5}");
+
+        assertThat(speeds(null, "vehicles").steps()).containsExactly(new Step(NOON, 2, 15, 10, 80, 90, 14));
+    }
+
+    @Test
+    void shouldKeepTheMeanAmongTheValuesWhateverTheirMagnitude() throws Exception {
+        recordAtNoon(
+                "{'speed': 9e99, 'huge': 9e99}",
+                "{'speed': -9e99, 'huge': 9e99}",
+                "{'speed': 1e199, 'huge': 1e199}",
+                "{'speed': 0.1, 'tiny': 5e-324, 'three': 3}");
+
+        assertThat(speeds(null, "huge").steps()).map(Step::mean).containsExactly(0.0);
+        assertThat(speeds(null, "tiny").steps()).map(Step::mean).containsExactly(0.1);
+        assertThat(speeds(null, "three").steps()).map(Step::mean).containsExactly(0.1);
+    }
+
+    @Test
+    void shouldSayWhetherTheFilterOrTheWeightHasOmittedAllValues() throws Exception {
+        recordAtNoon("{'speed': -1, 'vehicles': 0}");
+
+        assertThat(speeds("payload.speed >= 0", "vehicles").warning())
+                .contains("filter: no message with a number in 'speed' passes; for example, payload.speed is -1");
+        assertThat(speeds("payload.speed < 0", "vehicles"))
+                .isEqualTo(new Series(
+                        List.of(), Optional.of("weight: no selected message has a positive number in 'vehicles'")));
+        assertThat(queries.series(ALL_MESSAGES, new Measure("sped", ContentFilter.compile("false"), "vehicles"), HOURS)
+                        .warning())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldCountABooleanAsZeroOrOne() throws Exception {
+        recordAtNoon("{'open': true}", "{'open': false}", "{'open': true}", "{'open': true}");
+
+        assertThat(queries.series(ALL_MESSAGES, Measure.of("open"), HOURS).steps())
+                .containsExactly(new Step(NOON, 4, 0.75, 0, 1, 3, 4));
+    }
+
+    @Test
+    void shouldSummarizeALocalDayOf25HoursInOneStep() throws Exception {
+        Instant midnight = Instant.parse("2024-10-26T22:00:00Z");
+        Partition log = new Partition();
+        for (int hour = -1; hour <= 25; hour++) {
+            log.add(NOON, VAN, fix("fleet/7", midnight.plus(Duration.ofHours(hour)), 1, "1"));
+        }
+        log.recordWith(FLEET);
+
+        Steps days = new Steps(Duration.ofDays(1), ZoneId.of("Europe/Berlin"));
+        assertThat(queries.series(ALL_MESSAGES, Measure.of("."), days).steps())
+                .extracting(Step::time, Step::count)
+                .containsExactly(
+                        tuple(midnight.minus(Duration.ofHours(24)), 1L),
+                        tuple(midnight, 25L),
+                        tuple(midnight.plus(Duration.ofHours(25)), 1L));
+    }
+
+    @Test
+    void shouldStopACostlyFilterAtTheDeadline() throws Exception {
+        String payload = "{'speed': 1, 'text': '" + "a".repeat(60_000) + "'}";
+        recordAtNoon(Collections.nCopies(200, payload).toArray(String[]::new));
+        Measure costly = new Measure("speed", ContentFilter.compile("payload.text.matches('[ab]{200}[cd]')"), null);
+
+        try (HistoryDatabase impatient = new HistoryDatabase(dialect, Duration.ofSeconds(1))) {
+            assertThatThrownBy(() -> new HistoryQueries(impatient).series(ALL_MESSAGES, costly, HOURS))
+                    .isInstanceOfSatisfying(
+                            HistoryException.class, e -> assertThat(e.reason()).isEqualTo(Reason.TIMED_OUT));
+        }
+    }
+
+    /** Records JSON payloads, written with single quotes, on the topic names fleet/0, fleet/1 and so on. */
+    private void recordAtNoon(String... payloads) throws Exception {
+        Partition log = new Partition();
+        for (int i = 0; i < payloads.length; i++) {
+            log.add(NOON, VAN, fix("fleet/" + i, NOON, 1, payloads[i].replace('\'', '"')));
+        }
+        log.recordWith(FLEET);
+    }
+
+    private Series speeds(@Nullable String filter, @Nullable String weight) throws HistoryException {
+        Measure measure = new Measure("speed", filter == null ? null : ContentFilter.compile(filter), weight);
+        return queries.series(ALL_MESSAGES, measure, HOURS);
     }
 
     @Test
@@ -442,8 +558,7 @@ abstract class HistoryContract {
                 .add(NOON, VAN, event(EVENTS, "enter", "site/1", NOON, NOON, longName))
                 .recordWith(ALL_EVENTS);
 
-        assertThat(queries.series(new MessageSelection(TimeRange.ALL, null, null, null), "speed", Duration.ofHours(1)))
-                .containsExactly(new Step(NOON, 1, 7, 7, 7));
+        assertThat(speeds(null, null).steps()).containsExactly(new Step(NOON, 1, 7, 7, 7, 7, 1));
         assertThat(events(null)).containsExactly("enter site/1");
     }
 

@@ -562,6 +562,11 @@ class ConsolePageIT {
         String inZone = "{\"neighborhood\":{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}}";
         browser.follow(url + "#view=build&range=2017-03-20/2017-03-23&json=" + URLEncoder.encode(inZone, UTF_8));
         browser.sees("aside .history", "mean 2.5, 0 to 5");
+        browser.find("aside .history .options summary").click();
+        browser.type("aside .history [name=weight]", "speed", Keys.ENTER);
+        browser.sees("aside .history", "mean 5, 5 to 5", "sum 5", "(in use)");
+        browser.type("aside .history [name=filter]", "payload.speed > 5", Keys.ENTER);
+        browser.sees("aside .history", "no message with a number in 'speed' passes");
 
         browser.follow(url + "#entity=truck/9&range=2017-03-20/2017-03-23");
         browser.sees("#inspector", "Follow", "Track", "20 min", "Recent events");

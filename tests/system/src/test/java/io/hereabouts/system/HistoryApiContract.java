@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,6 +101,39 @@ abstract class HistoryApiContract {
         assertThat(api.expect(200, "POST", "history/series?field=speed&step=86400&" + DAY, IN_YARD)
                         .findValuesAsText("mean"))
                 .containsExactly("17.5");
+    }
+
+    @Test
+    void shouldFilterAndWeightASeriesOfALocalDay() throws Exception {
+        Instant midnight = Instant.parse("2024-10-26T22:00:00Z");
+        replay("detector/1", midnight, 9, "{\"speed\":80,\"vehicles\":1}");
+        replay("detector/1", midnight.plusSeconds(3_600), 9, "{\"speed\":-1,\"vehicles\":1}");
+        replay("detector/1", midnight.plusSeconds(24 * 3_600), 9, "{\"speed\":10,\"vehicles\":13}");
+        awaitRecorded();
+
+        assertThat(text("history/series?entity=detector/1&field=speed&filter=payload.speed%3E0&weight=vehicles"
+                                + "&step=86400&timeZone=Europe/Berlin&format=csv"
+                                + "&from=2024-10-26T00:00Z&to=2024-10-29T00:00Z")
+                        .lines())
+                .containsExactly(
+                        "time,count,mean,min,max,sum,weight", "2024-10-26T22:00:00Z,2,15.0,10.0,80.0,90.0,14.0");
+
+        Stream<String> command = Stream.of(
+                "series",
+                "detector/1",
+                "--field=speed",
+                "--filter=payload.speed > 0",
+                "--weight=vehicles",
+                "--day=2024-10-27",
+                "--step=1d");
+        TimeZone original = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
+        try {
+            assertThat(run(new HistoryCommand(), new StringWriter(), command))
+                    .containsPattern("SUM\n2024-10-27T00:00:00\\+02:00 +2 +15 +10 +80 +90\n1 step ");
+        } finally {
+            TimeZone.setDefault(original);
+        }
     }
 
     @Test
@@ -181,6 +215,12 @@ abstract class HistoryApiContract {
     void shouldSayWhyAnAnswerIsEmpty() throws Exception {
         String series = "history/series?entity=truck/1&" + DAY + "&field=";
         assertThat(text(series + "sped")).contains("did you mean 'speed'?");
+        assertThat(text(series + "speed&filter=payload.sped%3E0"))
+                .contains("filter: ", "payload.sped")
+                .doesNotContain("field: ");
+        assertThat(text(series + "speed&weight=cars"))
+                .contains("weight: ", "'cars'")
+                .doesNotContain("field: ");
         assertThat(text(series + "speed&topic=other")).contains("no rule records");
         assertThat(text("history/visits?geofence=yrad/1")).contains("geofence: 'yrad/1'");
         assertThat(text("history/visits?collection=yrads")).contains("did you mean 'yards'?");
@@ -213,6 +253,9 @@ abstract class HistoryApiContract {
         "history/series?field=a, entity",
         "history/series?entity=a, field",
         "history/series?entity=a&field=a&step=8, step",
+        "history/series?entity=a&field=a&timeZone=Berlin, timeZone",
+        "history/series?entity=a&field=a&filter=speed, filter",
+        "history/series?entity=a&field=a&filter=has(user_properties.unit), filter",
         "events?since=2h, since",
         "events?perRule=x, perRule"
     })
@@ -248,7 +291,7 @@ abstract class HistoryApiContract {
         assertThat(history("entities", "--within=ENTITY (yard/1)")).contains("truck/2 +%", "2 entities");
         assertThat(history("events", "truck/1", "--rule=yards")).containsSubsequence("exit", "enter", "2 events");
         assertThat(history("series", "--neighborhood=" + descriptor, "--field=speed", "--step=1d"))
-                .containsPattern(" 4 +17.5 +10 +30\n");
+                .containsPattern(" 4 +17.5 +10 +30 +70\n");
         assertThat(history("track", "truck/2 +%")).contains("2 fixes");
         assertThat(new ObjectMapper()
                         .readTree(history("track", "truck/1", "--json"))

@@ -11,8 +11,10 @@ import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.Measure;
 import io.hereabouts.history.MessageSelection;
 import io.hereabouts.history.Recorder;
+import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
@@ -36,6 +38,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -254,9 +257,11 @@ class TrackerTruncationIT {
                 assertThat(posted()).containsAll(expected);
                 for (String entity : expected) {
                     assertThat(queries.series(
-                                    new MessageSelection(TimeRange.ALL, List.of(EntityId.of(entity)), null, null),
-                                    "celsius",
-                                    Duration.ofDays(1)))
+                                            new MessageSelection(
+                                                    TimeRange.ALL, List.of(EntityId.of(entity)), null, null),
+                                            Measure.of("celsius"),
+                                            new Steps(Duration.ofDays(1), ZoneOffset.UTC))
+                                    .steps())
                             .as(entity)
                             .hasSize(entity.contains("event") ? 0 : 1);
                 }

@@ -256,7 +256,7 @@ class MixedMessagesTest {
     @Test
     void shouldReadTheUserPropertiesAndTheTimeOfTheMessage() throws Exception {
         tracker.useRules(
-                "alarms: {night: {raise: \"time.getHours('Europe/Berlin') >= 22 && has(user_properties.k)\"}}");
+                "alarms: {night: {raise: \"time.getHours('Europe/Berlin') * 60 + time.getMinutes('UTC') >= 1320 && has(user_properties.k)\"}}");
         List<UserProperty> properties = List.of(new UserProperty("k", "v"));
         for (int minute : List.of(599, 600)) {
             tracker.publish("box/7", reading(minute, "rear", 0).setUserProperties(properties));

@@ -1,11 +1,10 @@
 // The chart of one recorded payload field over event time, drawn by uPlot. The line is the mean of each step, and the
 // band around it reaches from the minimum to the maximum.
 
-import { documentOf, queryString, request } from '../common/api.js';
+import { documentOf } from '../common/api.js';
 import { fill, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
-import { rangeQuery } from './range.js';
-import { columnsOf, narrowed, totalOf } from './series.js';
+import { askForSeries, columnsOf, narrowed, totalOf } from './series.js';
 import { state } from '../common/state.js';
 import { colour, faded, scheme } from '../map/styles.js';
 import { shortClock, tickLabel } from '../common/time.js';
@@ -14,9 +13,7 @@ import { number } from '../common/values.js';
 
 /** @import { Series } from '#api' */
 /** @import { Range } from './range.js' */
-/** @import { Measure } from './series.js' */
-
-/** @typedef {{entity: string, descriptor?: undefined} | {entity?: undefined, descriptor: object}} Source */
+/** @import { Measure, Source } from './series.js' */
 
 const HEIGHT = 112;
 const OTHER = 'Another field…';
@@ -85,20 +82,41 @@ function createPlot(parent, pointed) {
 }
 
 /**
- * @param {Source} source
- * @param {Range} range
- * @param {object} parameters
- * @param {AbortSignal} [signal]
+ * Creates the collapsed controls for the filter and the weight of a series.
+ *
+ * @param {() => unknown} onchange
  */
-function ask({ descriptor, ...entity }, range, parameters, signal) {
-    const query = queryString({ ...entity, ...rangeQuery(range), ...parameters });
-    return request(descriptor ? 'POST' : 'GET', `history/series?${query}`, descriptor, signal);
+function seriesOptions(onchange) {
+    const filter = h('input.code', { name: 'filter', placeholder: 'such as payload.speed >= 0', onchange });
+    const weight = h('input.code', { name: 'weight', placeholder: 'such as vehicles', onchange });
+    const [summary, result] = [h('summary.hint'), h('p.hint')];
+    const fields = h(
+        'div.stack',
+        h('label', 'Filter for the messages', filter),
+        h('label', 'Field that weights the mean', weight),
+    );
+    const parameters = () => ({ filter: filter.value.trim(), weight: weight.value.trim() });
+
+    /**
+     * Shows the sum of a series, or the reason why the filter or the weight has left no values.
+     *
+     * @param {Series | null} answer
+     */
+    function show(answer) {
+        const isUsed = Object.values(parameters()).some(Boolean);
+        const warning = answer?.warnings.find((text) => /^(filter|weight):/.test(text));
+        patch(summary, isUsed ? 'Filter, weight and sum (in use)' : 'Filter, weight and sum');
+        patch(result, answer?.series.length ? ['sum ', h('b', number(totalOf(answer.series).sum))] : warning);
+    }
+
+    const reset = () => (filter.value = weight.value = '');
+    return { element: h('details.options', summary, fields, result), parameters, show, reset };
 }
 
 /**
  * Creates a chart with a choice of fields.
  *
- * @param {() => unknown} changed is called when the user has chosen another field
+ * @param {() => unknown} changed is called when the user has chosen another field, filter or weight
  * @param {(time: number) => unknown} [clicked] is called with the time that the user has clicked
  */
 export function fieldChart(changed, clicked) {
@@ -109,7 +127,9 @@ export function fieldChart(changed, clicked) {
         onchange: changed,
     });
     const [caption, links, figure] = [h('span.hint'), h('span'), h('div.chart', { role: 'img' })];
-    const element = h('div.stack', { hidden: true }, h('div.heading', select, caption, links), typed, figure);
+    const options = seriesOptions(changed);
+    const heading = h('div.heading', select, caption, links);
+    const element = h('div.stack', { hidden: true }, heading, typed, figure, options.element);
     /** @type {Series['series']} */
     let series = [];
     let shownRange = { from: 0, to: 0 };
@@ -165,10 +185,11 @@ export function fieldChart(changed, clicked) {
      * @param {AbortSignal} signal
      */
     async function load(source, measures, range, signal) {
-        const measure = offer(measures);
+        const field = offer(measures);
+        const measure = field && { ...field, ...options.parameters() };
         /** @param {Range} part */
         const read = async (part) =>
-            measure && /** @type {Series} */ (await documentOf(await ask(source, part, measure, signal)));
+            measure && /** @type {Series} */ (await documentOf(await askForSeries(source, part, measure, signal)));
         const whole = await read(range);
         const part = whole && narrowed(range, whole);
         const fine = part ? await read(part) : whole;
@@ -182,18 +203,23 @@ export function fieldChart(changed, clicked) {
         const name = `${source.entity ?? 'neighborhood'} ${measure?.field}`;
         patch(
             links,
-            downloadButton(name, range, 'csv', () => ask(source, part ?? range, { ...measure, format: 'csv' })),
+            downloadButton(name, range, 'csv', () =>
+                askForSeries(source, part ?? range, { ...measure, format: 'csv' }),
+            ),
         );
         describe(null);
+        options.show(fine);
         plot.batch(() => plot.setData(columnsOf(series)));
         mark(marked);
         return whole && { ...whole, series };
     }
 
-    /** Removes the values. With `isNewSource`, it also removes the fields of the previous entity. */
+    /** Removes the values. With `isNewSource`, it also removes the fields, the filter and the weight. */
     function clear(isNewSource = false) {
         figure.hidden = links.hidden = caption.hidden = true;
+        options.show(null);
         if (!isNewSource) return;
+        options.reset();
         element.hidden = true;
         fill(select);
         if (chosen === OTHER) chosen = '';

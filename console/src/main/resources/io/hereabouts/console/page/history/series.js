@@ -1,11 +1,14 @@
-// Chooses the fields that a chart offers, and prepares the answers of `api/history/series` for drawing.
+// Chooses the fields that a chart offers, asks `api/history/series`, and prepares the answers for drawing.
 
+import { queryString, request, statusOf } from '../common/api.js';
+import { rangeQuery } from './range.js';
 import { fieldsOf } from '../common/readings.js';
-import { required } from '../common/values.js';
+import { messageOf, required } from '../common/values.js';
 
 /** @import { Payload, Series } from '#api' */
 /** @import { Range } from './range.js' */
 
+/** @typedef {{entity: string, descriptor?: undefined} | {entity?: undefined, descriptor: object}} Source */
 /** @typedef {{field: string, topic?: string}} Measure the parameters that select a number in the payloads */
 
 const MAX_MEASURES = 200;
@@ -13,15 +16,20 @@ const MAX_MEASURES = 200;
 /** A line is interrupted where two values are this many times further apart than most others. */
 const GAP_FACTOR = 5;
 
+const HOUR_SECONDS = 3600;
+
 /** Ids, coordinates and timestamps are numbers too, but rarely the ones that a user wants to see first. */
 const UNINTERESTING = /(^|[._])(id|ID|lat|latitude|lon|lng|long|longitude|time|timestamp|ts|tst)$|[a-z]I[dD]$/;
 
 /**
- * Returns whether a value is a number, or a string with a number, as many devices send it.
+ * Returns whether a value is a number, a boolean, or a string with a number, as many devices send it.
  *
  * @param {unknown} value
  */
-const isNumeric = (value) => Number.isFinite(value) || (typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value));
+const isNumeric = (value) =>
+    Number.isFinite(value) ||
+    typeof value === 'boolean' ||
+    (typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value));
 
 /**
  * Returns the numbers in some payloads by their labels, with the most interesting first.
@@ -53,6 +61,26 @@ export function measuresOf(payloads, byTopic) {
 }
 
 /**
+ * Requests a series whose steps follow the browser's clock, or UTC if the server does not know the browser's time zone.
+ *
+ * @param {Source} source
+ * @param {Range} range
+ * @param {object} parameters
+ * @param {AbortSignal} [signal]
+ */
+export function askForSeries({ descriptor, ...entity }, range, parameters, signal) {
+    /** @param {string} timeZone */
+    function ask(timeZone) {
+        const query = queryString({ ...entity, ...rangeQuery(range), ...parameters, timeZone });
+        return request(descriptor ? 'POST' : 'GET', `history/series?${query}`, descriptor, signal);
+    }
+    return ask(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
+        if (statusOf(error) === 400 && messageOf(error).startsWith('timeZone:')) return ask('UTC');
+        throw error;
+    });
+}
+
+/**
  * Returns the part of a range that has values, if that part is short enough to be worth a request with finer steps.
  *
  * @param {Range} range
@@ -61,7 +89,9 @@ export function measuresOf(payloads, byTopic) {
 export function narrowed(range, { series, step }) {
     if (!series.length || step === 1) return null;
     const from = Math.max(range.from, Date.parse(series[0].time));
-    const to = Math.min(range.to, Date.parse(required(series.at(-1)).time) + 1000 * step);
+    // Steps follow the local clock, so a long step has an extra hour when summer time ends.
+    const longest = step < HOUR_SECONDS ? step : step + HOUR_SECONDS;
+    const to = Math.min(range.to, Date.parse(required(series.at(-1)).time) + 1000 * longest);
     return 2 * (to - from) < range.to - range.from ? { from, to } : null;
 }
 
@@ -90,14 +120,15 @@ export function columnsOf(series) {
 }
 
 /**
- * Returns the mean, the minimum and the maximum of all values in some steps.
+ * Returns the weighted mean, the minimum, the maximum and the sum of all values in some steps.
  *
  * @param {Series['series']} series at least one step
  */
 export const totalOf = (series) => ({
     mean:
-        series.reduce((sum, { mean, count }) => sum + mean * count, 0) /
-        series.reduce((sum, { count }) => sum + count, 0),
+        series.reduce((total, { mean, weight }) => total + mean * weight, 0) /
+        series.reduce((total, { weight }) => total + weight, 0),
     min: Math.min(...series.map(({ min }) => min)),
     max: Math.max(...series.map(({ max }) => max)),
+    sum: series.reduce((total, { sum }) => total + sum, 0),
 });

@@ -1,0 +1,21 @@
+package io.hereabouts.history;
+
+import io.hereabouts.schemas.expression.ContentFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that a series summarizes. A field is a name such as {@code speed}, a path such as {@code engine.rpm}, or
+ * {@code .} for the whole payload. A boolean counts as 0 or 1. Immutable.
+ *
+ * @param field the field that contains the value
+ * @param filter a condition that a message must satisfy; the filter sees no user properties, which are not recorded
+ * @param weight the field that weights the mean, or null for the weight 1. A message without a positive weight is
+ *     omitted altogether, because the speed of zero vehicles is not a minimum either.
+ */
+public record Measure(String field, @Nullable ContentFilter filter, @Nullable String weight) {
+
+    /** Returns the measure that takes every value of a field, with equal weights. */
+    public static Measure of(String field) {
+        return new Measure(field, null, null);
+    }
+}
