@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.Keys;
@@ -296,7 +297,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             track.recordOpenVisits();
         }
         TrackedEntity state = track.toRecord(owner, writes ? now : writtenAt, writes || !isListed);
-        if (!store.put(entity, state, stored == null)) {
+        if (!store.put(entity, state, stored == null) && !store.put(entity, withoutGaps(state), stored == null)) {
             return false;
         }
         writeEvents(entity, track.events());
@@ -310,6 +311,15 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
         scheduleTimers(entity, track);
         return true;
+    }
+
+    /** Returns a smaller state. Each gap copies the visits, and the present matters more than late messages. */
+    private static TrackedEntity withoutGaps(TrackedEntity state) {
+        TrackedEntity.Builder copy = TrackedEntity.newBuilder(state).setTripGaps(List.of());
+        copy.getAlarmTracks()
+                .replaceAll(
+                        track -> AlarmTrack.newBuilder(track).setGaps(List.of()).build());
+        return copy.build();
     }
 
     private void writeEvents(String entity, List<TrackerEvent> events) {

@@ -177,7 +177,8 @@ class TrackerSimulationTest {
         random.setSeed(seed);
         tracker.useRules(
                 """
-                collections: {a: {geofences: {stages: [{categories: [site]}]}, distance: 100, hysteresis: 0, max-speed: 150}}
+                collections:
+                  a: {geofences: {stages: [{categories: [site]}]}, distance: 100, hysteresis: 0, max-speed: 150}
                 alarms: {fast: {topic: 'fleet/#', raise: 'payload.speed > 50'}}
                 """);
         for (int site = 0; site < 6; site++) {
@@ -220,8 +221,9 @@ class TrackerSimulationTest {
         }
         assertThat(counts.get("disturbed")).hasSize(14).isEqualTo(counts.get("clean"));
         Map<String, EntityState> states = tracker.states();
-        assertThat(states.get("disturbed").getGeofences())
-                .containsExactlyInAnyOrderElementsOf(states.get("clean").getGeofences());
+        assertThat(requireNonNull(states.get("disturbed")).getGeofences())
+                .containsExactlyInAnyOrderElementsOf(
+                        requireNonNull(states.get("clean")).getGeofences());
     }
 
     /** Publishes a message after a position that must cause no event, or lets the tracker fail over. */

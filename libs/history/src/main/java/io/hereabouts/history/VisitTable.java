@@ -101,9 +101,16 @@ final class VisitTable {
             sql.update(
                     "UPDATE visits SET exited = ? WHERE entered <= ? AND (exited IS NULL OR exited > ?)" + LIVE_VISITS,
                     parameters(event, time, time, time));
-        } else if (sql.update(
-                        "UPDATE visits SET entered = ? WHERE entered = ?" + LIVE_VISITS, parameters(event, time, until))
-                == 0) {
+            return;
+        }
+        // A visit that begins after the gap now begins earlier, unless the tracker has forgotten one that begins then.
+        int extended = sql.update(
+                "UPDATE visits SET entered = ? WHERE NOT EXISTS (SELECT 1 FROM visits same WHERE same.entered = ?"
+                        + " AND same.entity = visits.entity AND same.geofence = visits.geofence"
+                        + " AND same.collection = visits.collection AND NOT same.replayed) AND entered = ?"
+                        + LIVE_VISITS,
+                parameters(event, time, time, until));
+        if (extended == 0) {
             sql.update(
                     "INSERT INTO visits (entered, exited, arrived, entity, geofence, collection, replayed)"
                             + " VALUES (?, ?, ?, ?, ?, ?, false) ON CONFLICT DO NOTHING",

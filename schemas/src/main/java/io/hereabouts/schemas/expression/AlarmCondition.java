@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,9 +70,14 @@ public final class AlarmCondition {
         return readsGeofence;
     }
 
-    /** Returns whether the expression uses the variable {@code topic}. */
-    public boolean readsTopic() {
-        return compiled.identifiers().contains("topic");
+    /**
+     * Returns whether this condition concerns another kind of message than the other condition does. That is so if it
+     * reads the topic name, or only fields of the payload that the other condition does not read.
+     */
+    public boolean concernsOtherMessagesThan(AlarmCondition other) {
+        Set<String> fields = compiled.keysUsed("payload");
+        return compiled.identifiers().contains("topic")
+                || (!fields.isEmpty() && Collections.disjoint(fields, other.compiled.keysUsed("payload")));
     }
 
     /** Returns the properties of a geofence that the expression reads; none if it tests which properties exist. */

@@ -113,6 +113,15 @@ final class Language {
                     .collect(Collectors.toUnmodifiableSet());
         }
 
+        /** Returns the {@link #keysRead}, and the keys for which the expression tests a variable with {@code has}. */
+        Set<String> keysUsed(String variable) {
+            Stream<String> tested = nodesOf(tree)
+                    .map(CelExpr::selectOrDefault)
+                    .filter(select -> select.operand().identOrDefault().name().equals(variable))
+                    .map(CelExpr.CelSelect::field);
+            return Stream.concat(keysRead(variable).stream(), tested).collect(Collectors.toUnmodifiableSet());
+        }
+
         /** Returns whether the expression tests a variable for a key, with {@code has} or {@code in}. */
         boolean testsKeysOf(String variable) {
             return nodesOf(tree)

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Publishes the track of each bus twice: as {@code clean/…} in order, and as {@code disturbed/…} with duplicates and
- * delayed stretches. Both must have the same history, also after a replay of the log over the live data.
+ * Publishes the track of each bus twice: as {@code clean/…} in order, and as {@code disturbed/…} with duplicates
+ * and delayed stretches. Both must have the same history, also after a replay of the log over the live data.
  */
 class DisturbedFleetIT {
 

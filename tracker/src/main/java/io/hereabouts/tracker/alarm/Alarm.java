@@ -60,21 +60,23 @@ public final class Alarm {
     private final AlarmRule rule;
     private final Monitored raise;
     private final @Nullable Monitored clear;
+    private final boolean clearsFromAnyTopic;
 
     public Alarm(AlarmRule rule) {
         AlarmCondition clears = rule.clear();
         this.rule = rule;
         this.raise = new Monitored("raise", rule.raise());
         this.clear = clears == null ? null : new Monitored("clear", clears);
+        this.clearsFromAnyTopic = clears != null && clears.concernsOtherMessagesThan(rule.raise());
     }
 
     public AlarmRule rule() {
         return rule;
     }
 
-    /** Returns whether {@code clear} reads the topic name, and so decides itself which topic names clear the alarm. */
+    /** Returns whether {@code clear} waits for another kind of message, such as an acknowledgment. */
     boolean clearsFromAnyTopic() {
-        return clear != null && clear.condition.readsTopic();
+        return clearsFromAnyTopic;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.alarm;
 
-import java.util.Objects;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.AlarmTopic;
@@ -8,12 +7,13 @@ import io.hereabouts.tracker.message.Gaps;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic names on which one rule has recently tested the messages of one entity, as the next message finds them. Each
- * topic name is a sequence of its own, because it may stand for a sensor of its own. Topic names are stored as hashes,
- * because they can be long. Times are epoch milliseconds. Immutable.
+ * The topic names on which one rule has recently tested the messages of one entity, together with the topic name and
+ * the time of the next message. Each topic name is a sequence of its own, because it may stand for a sensor of its own.
+ * Topic names are stored as hashes, because they can be long. Times are epoch milliseconds. Immutable.
  *
  * @param current the hash of the next message's topic name
  * @param time the time of that message
@@ -33,8 +33,8 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
     }
 
     /**
-     * Returns whether the message is older than the last one on its topic name. A device time and a time of arrival come
-     * from different clocks, so they are compared with a tolerance.
+     * Returns whether the message is older than the last one on its topic name. A device time and a time of arrival
+     * come from different clocks, so they are compared with a tolerance.
      */
     boolean isLate() {
         AlarmTopic last = find(current);
@@ -45,24 +45,42 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
         return time < sameClock || MessageTime.isAhead(timeOf(last), time);
     }
 
-    /** Returns the time of the last message on the current topic name, or {@link Gaps#NO_MESSAGE}. */
+    /**
+     * Returns the time of the last message on the current topic name, or {@link Gaps#NO_MESSAGE}. If the topic name may
+     * have been evicted, the result is the message's own time, so that no gap opens for duplicates to fall into.
+     */
     long lastTime() {
         AlarmTopic last = find(current);
-        return last == null ? Gaps.NO_MESSAGE : timeOf(last);
+        if (last == null) {
+            return recent.size() < MAX_TOPICS ? Gaps.NO_MESSAGE : time;
+        }
+        return timeOf(last);
     }
 
     private static long timeOf(AlarmTopic topic) {
         return Math.max(topic.getDeviceTime(), topic.getArrivalTime());
     }
 
-    /** Returns whether the entity has stopped using another topic name, as a bus does when it changes its route. */
+    /**
+     * Returns whether the current topic name has replaced another one, as it does when a bus changes its route. Two
+     * topic names that have been in use at the same time do not replace each other.
+     */
     boolean hasStopped(int other) {
         AlarmTopic last = find(other);
         if (last == null) {
             return true;
         }
         long interval = Math.max(last.getInterval(), currentInterval());
-        return interval > 0 && time - timeOf(last) > MISSED_INTERVALS * interval;
+        return inUseSince() >= timeOf(last) && isPause(time - timeOf(last), interval);
+    }
+
+    private static boolean isPause(long millis, long interval) {
+        return interval > 0 && millis > MISSED_INTERVALS * interval;
+    }
+
+    private long inUseSince() {
+        AlarmTopic last = find(current);
+        return last == null || isPause(time - timeOf(last), last.getInterval()) ? time : last.getInUseSince();
     }
 
     /** Returns the usual interval on the current topic name. It shrinks only gradually, so that bursts do not count. */
@@ -76,14 +94,15 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
 
     /** Returns the topic names after the message, which must not be late. */
     List<AlarmTopic> after() {
-        AlarmTopic last = Objects.requireNonNullElseGet(find(current), () -> new AlarmTopic(current, 0L, 0L, 0L));
+        AlarmTopic last = Objects.requireNonNullElseGet(find(current), () -> new AlarmTopic(current, 0L, 0L, 0L, 0L));
         List<AlarmTopic> after = new ArrayList<>(recent);
         after.removeIf(topic -> topic.getHash() == current);
         after.add(new AlarmTopic(
                 current,
                 hasDeviceTime ? time : last.getDeviceTime(),
                 hasDeviceTime ? last.getArrivalTime() : time,
-                currentInterval()));
+                currentInterval(),
+                inUseSince()));
         if (after.size() > MAX_TOPICS) {
             after.remove(0);
         }

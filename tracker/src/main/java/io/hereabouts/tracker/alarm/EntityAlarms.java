@@ -2,6 +2,7 @@ package io.hereabouts.tracker.alarm;
 
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
+import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.Gap;
@@ -134,7 +135,11 @@ public final class EntityAlarms {
                 long time = report.timeAfter(track.getTime());
                 boolean hasDeviceTime = report.reading().hasDeviceTime()
                         && time == report.reading().time();
-                AlarmTopics topics = new AlarmTopics(track.getTopics(), topic, time, hasDeviceTime);
+                // A track of version 3.0.0 has only one time for all topic names.
+                List<AlarmTopic> recent = track.getTopics().isEmpty() && track.getTime() > 0
+                        ? List.of(new AlarmTopic(topic, track.getTime(), 0L, 0L, 0L))
+                        : track.getTopics();
+                AlarmTopics topics = new AlarmTopics(recent, topic, time, hasDeviceTime);
                 boolean isLate = matches && !report.isWill() && topics.isLate();
                 applyCurrent(alarm, message, topics, matches && !isLate, isLatestFix);
                 if (isLate) {
@@ -144,7 +149,7 @@ public final class EntityAlarms {
         }
     }
 
-    /** Clears the alarms at the geofences that a message has left, and then tests the message if that is wanted. */
+    /** Clears the alarms at the geofences that a message has left, and tests the message if {@code mayTest} is true. */
     private void applyCurrent(
             Alarm alarm, MessageContent message, AlarmTopics topics, boolean mayTest, boolean isLatestFix) {
         AlarmTrack track = trackOf(alarm);
@@ -181,15 +186,18 @@ public final class EntityAlarms {
         Place place = where.earlier(alarm.rule().collection(), time, fixOf(message.report()));
         List<TrackerEvent> caused = new ArrayList<>();
         OpenAlarms open = new OpenAlarms(alarm.rule().name(), gap.getBefore(), live(time, place, caused));
+        open.raiseOverdue(alarm.rule());
         closeObsolete(alarm.rule().name(), open, place, LEFT, message);
-        if (!place.isOutside() && !test(alarm, open, message, topics, place, /* isLatestFix= */ false) && !open.hasChanged()) {
+        if (!place.isOutside()
+                && !test(alarm, open, message, topics, place, /* isLatestFix= */ false)
+                && !open.hasChanged()) {
             return;
         }
         // The live alarms have already reported the changes of rules and geofences.
         caused.removeIf(
                 event -> event.payload().path(TrackerEvent.REASON).asText().equals(TrackerEvent.REMOVED));
-        // The buffer has moved on, so a gap that it has filled before is complete.
-        settle(alarm, other -> other != gap && other.getTopic() == gap.getTopic() && !GAPS.isSettled(other));
+        // A late message in another gap shows that the device has finished uploading the earlier gap.
+        settle(alarm, other -> !other.equals(gap) && other.getTopic() == gap.getTopic() && !GAPS.isSettled(other));
         AlarmTrack track = trackOf(alarm);
         List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
         gaps.remove(gap);
@@ -223,7 +231,8 @@ public final class EntityAlarms {
             List<OpenAlarm> after = gap.getAfter().stream()
                     .filter(each -> each.getPending() == null || present.isOpen(each.getGeofence()))
                     .toList();
-            new OpenAlarms(track.getRule(), gap.getBefore(), live(end, unknown, caused)).endGap(after);
+            OpenAlarms late = new OpenAlarms(track.getRule(), gap.getBefore(), live(end, unknown, caused));
+            late.endGap(alarm.rule(), after);
             present.backdate(gap.getBefore(), end);
             return new AlarmGap(Gaps.settle(gap.getBounds(), caused, events), gap.getTopic(), gap.getBefore(), after);
         });

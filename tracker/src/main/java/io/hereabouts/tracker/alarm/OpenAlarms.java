@@ -124,12 +124,26 @@ final class OpenAlarms {
         }
     }
 
+    /** Raises the pending alarms whose timers would have elapsed by now, if their messages had not been late. */
+    void raiseOverdue(AlarmRule definition) {
+        toRecords().forEach(open -> raiseIfOverdue(definition, open));
+    }
+
+    private void raiseIfOverdue(AlarmRule definition, OpenAlarm open) {
+        PendingAlarm pending = open.getPending();
+        if (pending != null
+                && pending.getCondition() == definition.raise().hashCode()
+                && open.getSince() + definition.forMillis() < occasion.time) {
+            raiseByTimer(definition, open);
+        }
+    }
+
     /**
      * Applies the message after a gap once more, of which only the result is known.
      *
      * @param after the alarms that were open after that message
      */
-    void endGap(List<OpenAlarm> after) {
+    void endGap(AlarmRule definition, List<OpenAlarm> after) {
         Map<String, OpenAlarm> before = new LinkedHashMap<>(byGeofence);
         for (OpenAlarm next : after) {
             OpenAlarm open = before.remove(next.getGeofence());
@@ -137,7 +151,10 @@ final class OpenAlarms {
                 var unused = raise(next, occasion.time);
             }
         }
-        before.values().forEach(open -> close(open, null, null));
+        for (OpenAlarm ended : before.values()) {
+            raiseIfOverdue(definition, ended);
+            close(byGeofence.getOrDefault(ended.getGeofence(), ended), null, null);
+        }
     }
 
     /**

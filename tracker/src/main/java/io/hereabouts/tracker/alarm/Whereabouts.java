@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the alarms of one entity where the entity is. An entity that has never reported a location is at its geometry in
- * the world model, as on the console's map. Times are epoch milliseconds. Not thread-safe.
+ * Provides the location and the visits of one entity to its alarms. An entity that has never reported a location is at
+ * its geometry in the world model, as on the console's map. Times are epoch milliseconds. Not thread-safe.
  */
 public record Whereabouts(
         String entity, CollectionRules rules, WorldEntities world, Trip live, LateFixes late, ReplayedTrips replayed) {
@@ -40,7 +40,9 @@ public record Whereabouts(
 
     /** Returns the place at the time of a late message, which has the given fix or none. */
     Place earlier(@Nullable String collection, long time, @Nullable StateFix fix) {
-        return placeOf(collection, fix, late.tracksAt(time));
+        // The gaps do not store the visits to moving geofences.
+        boolean isKnown = collection != null && rules.collections().containsKey(collection);
+        return isKnown ? placeOf(collection, fix, late.tracksAt(time)) : new Place(fix, null);
     }
 
     /** Returns the place at the time of a replayed message, which has the given fix or none. */

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The {@link Gaps} of an entity's live trip. A late fix continues a {@link Trip} from the start of its gap, so it follows
- * the same rules as any other fix. Only collections with fixed geofences take part.
+ * The {@link Gaps} of an entity's live trip. A late fix continues a {@link Trip} from the start of its gap, so it
+ * follows the same rules as any other fix. Only collections with fixed geofences take part.
  *
  * <p>An instance is a working copy that belongs to an {@code EntityTrack}. Times are epoch milliseconds. Not
  * thread-safe.
@@ -75,7 +75,7 @@ public final class LateFixes {
         }
         Step step = step(gap, fix, topic);
         gaps.remove(gap);
-        // The buffer has moved on, so a gap that it has filled before is complete.
+        // A late fix in another gap shows that the device has finished uploading the earlier gap.
         gaps.replaceAll(other -> GAPS.isSettled(other) ? other : settle(other));
         Gap bounds = gap.getBounds();
         step.events.forEach(event -> live.correct(event, bounds.getUntil()));

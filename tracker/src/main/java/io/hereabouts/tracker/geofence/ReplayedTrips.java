@@ -86,8 +86,8 @@ public final class ReplayedTrips {
     }
 
     /**
-     * Tells the history that the open visits last until the last fix of their trip, because a replay can end anywhere. A
-     * later fix or exit extends such a visit.
+     * Tells the history that the open visits last until the last fix of their trip, because a replay can end anywhere.
+     * A later fix or exit extends such a visit.
      */
     public void recordOpenVisits() {
         trips.replaceAll(trip -> {

@@ -33,10 +33,11 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     private static final long SETTLED = 0;
     private static final long SETTLE_MILLIS = Duration.ofSeconds(10).toMillis();
     private static final long MIN_MILLIS = Duration.ofSeconds(5).toMillis();
+    private static final long MAX_NORMAL_MILLIS = Duration.ofSeconds(150).toMillis();
     private static final long MAX_AGE = Duration.ofDays(1).toMillis();
     private static final int MAX_GAPS = 12;
 
-    /** The length above which a gap is no more likely to be filled. Longer gaps are mostly nights and weekends. */
+    /** All gaps of at least this length have the same weight, because longer gaps are mostly nights. */
     private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
 
     /** Returns whether the time between two messages is so long that it is stored as a gap. */
@@ -50,7 +51,7 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     }
 
     /**
-     * Passes on the events of a late message, and returns the rest of its gap, which is not settled.
+     * Emits the events of a late message, and returns the rest of its gap, which is not settled.
      *
      * @param events receives the events
      */
@@ -58,13 +59,18 @@ public record Gaps<G>(Function<G, Gap> bounds) {
         List<Integer> reported = new ArrayList<>(gap.getReported());
         for (TrackerEvent event : caused) {
             boolean isReported = reported.remove((Integer) hashOf(event));
-            events.add((isReported ? event.onlyForHistory() : event).markLate(gap.getUntil()));
+            if (!isReported) {
+                events.add(event.markLate(gap.getUntil()));
+            } else if (event.name().equals("enter") || event.name().equals("exit")) {
+                // The history corrects the time of the visit.
+                events.add(event.onlyForHistory().markLate(gap.getUntil()));
+            }
         }
         return new Gap(time, gap.getUntil(), reported, appendedAt);
     }
 
     /**
-     * Passes on the new ones of the events that the message after a gap causes now, and returns the settled gap.
+     * Emits the events of the message after a gap that have not been published yet, and returns the settled gap.
      *
      * @param events receives the events
      */
@@ -115,17 +121,18 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     }
 
     /**
-     * Adds the gap before the entity's newest message to a modifiable list. Of three consecutive gaps of about the same
-     * length, the first is removed, because that length is only the device's normal interval.
+     * Adds the gap before the entity's newest message to a modifiable list. Of three consecutive short gaps of about the
+     * same length, the first is removed. That length is the device's normal interval, and such gaps would make each of
+     * its frequent messages write a large state.
      *
      * @param isCandidate tests whether a gap belongs to the same sequence of messages
      */
     public void append(List<G> gaps, G added, Predicate<G> isCandidate) {
-        G previous = similarBefore(gaps, added, isCandidate);
+        G previous = lengthOf(added) <= MAX_NORMAL_MILLIS ? similarBefore(gaps, added, isCandidate) : null;
         G first = previous == null ? null : similarBefore(gaps, previous, isCandidate);
         long now = bounds.apply(added).getUntil();
         gaps.removeIf(gap ->
-                isSettled(gap) && (gap == first || now - bounds.apply(gap).getUntil() > MAX_AGE));
+                isSettled(gap) && (gap.equals(first) || now - bounds.apply(gap).getUntil() > MAX_AGE));
         add(gaps, added, now);
     }
 
@@ -135,7 +142,7 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     }
 
     /**
-     * Adds a gap to a modifiable list. If the list is full, a short or old gap that is settled makes room.
+     * Adds a gap to a modifiable list. If the list is full, a short or old gap that is settled is evicted.
      *
      * @param now the time of the entity's newest message
      */
@@ -146,7 +153,9 @@ public record Gaps<G>(Function<G, Gap> bounds) {
                     .min(Comparator.comparingDouble(gap -> weightOf(gap, now)))
                     .ifPresent(gaps::remove);
         }
-        gaps.add(added);
+        if (gaps.size() < MAX_GAPS) {
+            gaps.add(added);
+        }
     }
 
     /** Returns a number that is the larger the more likely a gap is still to be filled. */

@@ -125,6 +125,42 @@ class MixedMessagesTest {
     }
 
     @Test
+    void shouldKeepTheAlarmOfASensorThatReportsOnlyChanges() throws Exception {
+        for (int minute = 0; minute < 20; minute++) {
+            send(minute, "front", 4);
+            if (minute < 3) {
+                send(minute, "rear", 15);
+            }
+        }
+
+        assertThat(events()).containsExactly("raised 0");
+    }
+
+    @Test
+    void shouldClearTheAlarmWhenTheEntityReturnsToAnEarlierTopicName() throws Exception {
+        for (int minute = 0; minute < 30; minute++) {
+            boolean isDetour = minute >= 5 && minute < 15;
+            send(minute, isDetour ? "route-2" : "route-1", isDetour ? 15 : 4);
+        }
+
+        assertThat(events()).containsExactly("raised 5", "cleared 19");
+    }
+
+    @Test
+    void shouldRaiseAnAlarmThatHasHeldBetweenTwoBufferedReadings() throws Exception {
+        tracker.useRules(WARM.formatted("for: 120"));
+        for (int minute = 0; minute <= 40; minute += 10) {
+            send(minute, "rear", 4);
+        }
+
+        send(2, "rear", 15);
+        send(6, "rear", 4);
+        send(13, "rear", 15);
+
+        assertThat(events()).containsExactly("late raised 4", "late cleared 6", "late raised 15", "late cleared 20");
+    }
+
+    @Test
     void shouldClearTheAlarmOfATopicNameThatTheEntityNoLongerUses() throws Exception {
         send(0, "route-1", 15);
         send(1, "route-1", 15);
@@ -135,11 +171,13 @@ class MixedMessagesTest {
         assertThat(events()).containsExactly("raised 0", "cleared 5");
     }
 
-    @Test
-    void shouldClearAtOnceFromATopicNameThatTheRuleNames() throws Exception {
-        tracker.useRules(WARM.formatted("clear: \"topic.endsWith('/reset')\""));
+    @ParameterizedTest
+    @ValueSource(strings = {"topic.endsWith('/reset')", "has(payload.ack)", "payload.ack"})
+    void shouldClearAtOnceByAnotherKindOfMessage(String clear) throws Exception {
+        tracker.useRules(WARM.formatted("clear: \"" + clear + '"'));
         send(0, "rear", 15);
-        send(1, "reset", 15);
+        tracker.pass(ofMinutes(1));
+        tracker.publish("box/7", tracker.message("cold/7/reset", "{\"ack\":true}"));
 
         assertThat(events()).containsExactly("raised 0", "cleared 1");
     }
@@ -255,8 +293,8 @@ class MixedMessagesTest {
 
     @Test
     void shouldReadTheUserPropertiesAndTheTimeOfTheMessage() throws Exception {
-        tracker.useRules(
-                "alarms: {night: {raise: \"time.getHours('Europe/Berlin') * 60 + time.getMinutes('UTC') >= 1320 && has(user_properties.k)\"}}");
+        tracker.useRules("alarms: {night: {raise: \"time.getHours('Europe/Berlin') * 60"
+                + " + time.getMinutes('UTC') >= 1320 && has(user_properties.k)\"}}");
         List<UserProperty> properties = List.of(new UserProperty("k", "v"));
         for (int minute : List.of(599, 600)) {
             tracker.publish("box/7", reading(minute, "rear", 0).setUserProperties(properties));

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.geofence;
 
 import static io.hereabouts.tracker.TrackerDriver.dated;
 import static io.hereabouts.tracker.TrackerDriver.payload;
+import static io.hereabouts.tracker.TrackerDriver.site;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
@@ -13,11 +14,14 @@ import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.tracker.TrackerDriver;
+import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,6 +170,21 @@ class LateFixesTest {
         fix(30, A);
 
         assertThat(events()).containsExactly("late dwell port/a 11");
+    }
+
+    @Test
+    void shouldGiveUpTheGapsOfAnEntityRatherThanItsVisits() throws Exception {
+        tracker.useRules(RULES.formatted("detect: exit, properties: [note]"));
+        Map<String, String> large = Map.of("note", "x".repeat(1_000));
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 500)
+                .mapToObj(number -> site("port/" + number, "POINT (13.42 52.5)", large))
+                .toList()));
+
+        fix(0, SEA);
+        fix(1, SEA + 0.0001);
+
+        assertThat(tracker.deadLetterReasons()).isEmpty();
+        assertThat(ship().getGeofences()).hasSize(500);
     }
 
     @Test

@@ -132,6 +132,27 @@ class MovingGeofencesTest {
     }
 
     @Test
+    void shouldNotTestALateMessageAgainstMovingGeofences() throws Exception {
+        tracker.useRules(
+                """
+                collections:
+                  near: {geofences: {moving: 'truck/*'}, distance: 50}
+                  sites: {geofences: {stages: [{categories: [site]}]}}
+                alarms: {close: {collection: near, raise: 'true'}}
+                """);
+        move("truck/1", 0);
+        tracker.publish("worker/7", TrackerDriver.dated(fixAt(30), tracker.now()));
+        run(20);
+        tracker.publish("worker/7", TrackerDriver.dated(fixAt(30), tracker.now()));
+        assertThat(events()).hasSize(2);
+
+        tracker.publish("worker/7", TrackerDriver.dated(fixAt(30), tracker.now() - 10_000));
+        run(15);
+
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
     void shouldNotTakeAFollowerToBeWhereTheTruckWasOneReportEarlier() throws Exception {
         driveInConvoy("TTFTFFFT", 222);
 

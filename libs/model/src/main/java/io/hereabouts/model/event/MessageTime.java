@@ -26,8 +26,8 @@ public final class MessageTime {
     /**
      * Returns the time of a message. The message is late if the result is less than {@code last}.
      *
-     * <p>The result is the arrival if the reported time is not {@linkplain #isPlausible plausible}, or if a live message
-     * is dated more than a year before the last one, because its device has then reset its clock.
+     * <p>The result is the arrival if the reported time is not {@linkplain #isPlausible plausible}, or if a live
+     * message is dated more than a year before the last one, because its device has then reset its clock.
      *
      * @param reported the time that the message reports
      * @param isLive false if the message is marked as replayed

@@ -57,6 +57,7 @@ public final class BodyTemplate {
             "rule",
             "time",
             "since",
+            "until",
             "payload",
             "location",
             "initial",
