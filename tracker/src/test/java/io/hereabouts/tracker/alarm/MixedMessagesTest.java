@@ -280,6 +280,23 @@ class MixedMessagesTest {
         assertThat(events()).containsExactly("cleared 2");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LINESTRING (13.39 52.5, 13.41 52.5)",
+                "POLYGON ((13.39 52.49, 13.41 52.49, 13.41 52.51, 13.39 52.51, 13.39 52.49))",
+                "GEOMETRYCOLLECTION (POINT (13.4 52.5), LINESTRING (13.4 52.5, 13.4001 52.5))"
+            })
+    void shouldPlaceAnEntityOfAnyShapeAtItsMarker(String wkt) throws Exception {
+        tracker.useRules(ZONES);
+        tracker.addSite("school/1", "POINT (13.4 52.5)");
+        tracker.addSite("box/7", wkt);
+
+        send(0, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 0");
+    }
+
     @Test
     void shouldReadTheCurrentPropertiesOfTheEntity() throws Exception {
         tracker.useRules("alarms: {warm: {raise: 'payload.temp > 0.9 * double(properties.limit)'}}");

@@ -1,6 +1,7 @@
 package io.hereabouts.model.geometry;
 
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Lineal;
 import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.linearref.LengthIndexedLine;
 
@@ -16,7 +17,7 @@ public final class MarkerPoint {
      * @param geometry must not be empty
      */
     public static Point of(Geometry geometry) {
-        return geometry.getDimension() == 1
+        return geometry instanceof Lineal
                 ? geometry.getFactory()
                         .createPoint(new LengthIndexedLine(geometry).extractPoint(geometry.getLength() / 2))
                 : geometry.getInteriorPoint();
