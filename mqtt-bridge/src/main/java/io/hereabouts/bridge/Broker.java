@@ -92,7 +92,7 @@ public final class Broker {
                 devices::current, loop.clock(), ThreadLocalRandom.current().nextLong());
         devices.onChange(unrecognized::rulesChanged);
         var authorizer = new SessionAuthorizer(
-                config, loop, metrics, security, subscribers.clients, subscribers.table(), named::check);
+                config, MONOTONIC, metrics, security, subscribers.clients, subscribers.subscriptions, named::check);
         var wills = new WillWriter(lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill);
         var sessionHandling = new Sessions(
                 config,
@@ -125,7 +125,7 @@ public final class Broker {
                 retained,
                 List.of(statuses, named, authorizer));
         named.follow(subscribing);
-        authorizer.follow(sessions, subscribing);
+        authorizer.follow(loop, sessionHandling, subscribing);
         this.clients = new ClientReports(
                 loop,
                 sessions.directory(),

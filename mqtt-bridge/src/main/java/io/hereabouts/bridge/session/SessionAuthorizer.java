@@ -1,7 +1,5 @@
 package io.hereabouts.bridge.session;
 
-import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
-
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -12,19 +10,21 @@ import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.avro.StoredAdmission;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,11 +53,11 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private static final int GRACE_RELOADS = 60;
 
     private final long graceMillis;
-    private final EdgeLoop loop;
+    private final InstantSource monotonic;
     private final EdgeMetrics metrics;
     private final Security security;
     private final ClientTable table;
-    private final SubscriptionTable subscriptions;
+    private final Subscriptions subscriptions;
     private final Consumer<Subscription> updateIfNamed;
 
     /** For each connected client, the {@linkplain AccessControl#version version} of the file at its CONNACK. */
@@ -79,16 +79,16 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     /** @param updateIfNamed receives each checked subscription, so that a suspended one can resume */
     public SessionAuthorizer(
             EdgeConfig config,
-            EdgeLoop loop,
+            InstantSource monotonic,
             EdgeMetrics metrics,
             Security security,
             ClientTable table,
-            SubscriptionTable subscriptions,
+            Subscriptions subscriptions,
             Consumer<Subscription> updateIfNamed) {
         this.graceMillis = config.security()
                 .map(file -> GRACE_RELOADS * file.reload().toMillis())
                 .orElse(0L);
-        this.loop = loop;
+        this.monotonic = monotonic;
         this.metrics = metrics;
         this.security = security;
         this.table = table;
@@ -97,14 +97,16 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     /** Starts checking sessions after each change of the security file, if any. Call it before the edge starts. */
-    public void follow(SessionService sessions, SubscriptionService subscribing) {
+    public void follow(EdgeLoop loop, Sessions sessions, SubscriptionService subscribing) {
         security.access().ifPresent(access -> {
-            access.onChange(() -> loop.execute(() -> {
-                urgent.addAll(connected.keySet());
-                needsPass = true;
-            }));
-            loop.every(EdgeLoop.TICK, () -> tick(sessions, subscribing));
+            access.onChange(() -> loop.execute(this::fileChanged));
+            loop.every(EdgeLoop.TICK, () -> tick(sessions, subscribing::suspend));
         });
+    }
+
+    void fileChanged() {
+        urgent.addAll(connected.keySet());
+        needsPass = true;
     }
 
     @Override
@@ -162,17 +164,18 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         return version != null && version != security.access().orElseThrow().version();
     }
 
-    private void tick(SessionService sessions, SubscriptionService subscribing) {
-        postponed.takeDue(MONOTONIC.millis(), client -> check(client, /* isDue= */ true, sessions, subscribing));
+    /** @param suspend receives each forbidden subscription to a named topic, which is kept but must match nothing */
+    void tick(Sessions sessions, Consumer<Subscription> suspend) {
+        postponed.takeDue(monotonic.millis(), client -> check(client, /* isDue= */ true, sessions, suspend));
         if (needsPass && !pass.hasNext()) {
             needsPass = false;
-            pass = sessions.directory().all().iterator();
+            pass = sessions.directory.all().iterator();
         }
         int checks = 0;
         while (checks < CHECKS_PER_TICK && (!urgent.isEmpty() || !restored.isEmpty() || pass.hasNext())) {
             String client = takeNext();
-            checks += 1 + subscriptions.countOf(client);
-            check(client, table.of(client).isConnected(), sessions, subscribing);
+            checks += 1 + subscriptions.table().countOf(client);
+            check(client, table.of(client).isConnected(), sessions, suspend);
         }
     }
 
@@ -186,7 +189,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     /** @param isDue false to begin the grace period instead of removing anything */
-    private void check(String client, boolean isDue, SessionService sessions, SubscriptionService subscribing) {
+    private void check(String client, boolean isDue, Sessions sessions, Consumer<Subscription> suspend) {
         StoredAdmission stored = table.of(client).admission();
         if (stored == null) {
             return;
@@ -198,13 +201,13 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             // A connected client is left to the authenticator, which disconnects it with a more specific reason code.
             if (!isDue || table.of(client).isConnected()) {
                 beginGracePeriod(client);
-            } else if (sessions.revoke(client, "its user has been removed, or has no grants")) {
+            } else if (sessions.coordinator.revoke(client, "its user has been removed, or has no grants")) {
                 metrics.session("revoked");
             }
             return;
         }
         boolean isFinished = true;
-        for (Subscription each : subscriptions.ofClient(client)) {
+        for (Subscription each : subscriptions.table().ofClient(client)) {
             updateIfNamed.accept(each);
             Optional<String> reason = security.whyForbidden(admission, acl, each);
             if (reason.isEmpty()) {
@@ -214,7 +217,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             // allowed. A shared subscription would take messages away from the other members in the meantime.
             boolean isNeeded = table.of(client).isCatchingUp() && !each.isShared();
             if ((isDue && !isNeeded) || !access.mayJoinGroup(admission, each)) {
-                revoke(each, reason.get(), sessions, subscribing);
+                revoke(each, reason.get(), sessions, suspend);
             } else {
                 isFinished = false;
             }
@@ -222,7 +225,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         if (isFinished) {
             postponed.remove(client);
         } else if (isDue) {
-            postponed.put(client, MONOTONIC.millis() + EdgeLoop.SWEEP.toMillis());
+            postponed.put(client, monotonic.millis() + EdgeLoop.SWEEP.toMillis());
         } else {
             beginGracePeriod(client);
         }
@@ -230,25 +233,25 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     private void beginGracePeriod(String client) {
         if (!postponed.contains(client)) {
-            postponed.put(client, MONOTONIC.millis() + graceMillis);
+            postponed.put(client, monotonic.millis() + graceMillis);
         }
     }
 
-    private void revoke(
-            Subscription forbidden, String reason, SessionService sessions, SubscriptionService subscribing) {
+    private void revoke(Subscription forbidden, String reason, Sessions sessions, Consumer<Subscription> suspend) {
         String client = forbidden.client();
         security.audit().subscriptionRevoked(client, reason);
         if (forbidden.constraint().isByTopic()) {
             metrics.refused("subscribe", "suspended");
-            subscribing.suspend(forbidden);
+            suspend.accept(forbidden);
             return;
         }
-        subscribing.remove(forbidden);
+        subscriptions.remove(List.of(forbidden.key()));
+        var unused = sessions.storage.store(client);
         // A DISCONNECT is the only way in which MQTT can notify a client that a subscription has ended.
         if (hasFileChangedSinceConnect(client)) {
             connected.remove(client);
             metrics.refused("connection", "acl_changed");
-            sessions.closeConnection(client, reason);
+            sessions.coordinator.disconnect(client, /* endsSession= */ false, reason);
         }
     }
 }

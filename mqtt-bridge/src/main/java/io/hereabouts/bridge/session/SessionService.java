@@ -103,21 +103,6 @@ public final class SessionService {
         });
     }
 
-    /**
-     * Ends a session that the security file no longer allows. Returns whether the session was at this edge. Must be
-     * called on the edge loop.
-     */
-    boolean revoke(String client, String reason) {
-        loop.assertInLoop();
-        return sessions.coordinator.revoke(client, reason);
-    }
-
-    /** Disconnects a client with reason code 0x98, and keeps its session. Must be called on the edge loop. */
-    void closeConnection(String client, String reason) {
-        loop.assertInLoop();
-        sessions.coordinator.disconnect(client, /* endsSession= */ false, reason);
-    }
-
     /** Passes a client's PUBACK, PUBREC and PUBCOMP packets to its outbox. */
     public void acknowledged(ClientConnection connection, List<Acknowledgement> acknowledgements) {
         loop.execute(() -> sessions.coordinator.acknowledged(connection, acknowledgements, loop.now()));

@@ -368,13 +368,6 @@ public final class SubscriptionService {
         return done;
     }
 
-    /** Removes a subscription without a request of its client. Must be called on the edge loop. */
-    public void remove(Subscription served) {
-        loop.assertInLoop();
-        subscriptions.remove(List.of(served.key()));
-        var unused = sessions.store(served.client());
-    }
-
     /** Makes a subscription match nothing, with immediate effect. Must be called on the edge loop. */
     public void suspend(Subscription served) {
         loop.assertInLoop();

@@ -94,7 +94,7 @@ public final class Subscriptions {
     }
 
     /** Removes subscriptions, and releases their interests. Returns the subscriptions that existed. */
-    List<Subscription> remove(Collection<Subscription.Key> keys) {
+    public List<Subscription> remove(Collection<Subscription.Key> keys) {
         List<Subscription> removed = new ArrayList<>();
         for (Subscription.Key key : keys) {
             Subscription subscription = table.remove(key);

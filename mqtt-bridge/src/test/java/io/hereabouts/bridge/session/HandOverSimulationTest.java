@@ -19,6 +19,7 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,23 +29,28 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates clients that move among three edges while the edges crash, freeze and stop, and while the router fails
- * over. One seed determines the whole interleaving. {@code -Dhereabouts.sessions.seeds} runs more seeds.
+ * over, and while grants change. One seed determines the whole interleaving. {@code -Dhereabouts.sessions.seeds} runs more seeds.
  */
 class HandOverSimulationTest {
 
+    private static final List<EdgeId> EDGES = List.of(EdgeId.of("east"), EdgeId.of("west"), EdgeId.of("north"));
     private static final int STEPS = 20_000;
     private static final int MAX_SETTLING_STEPS = 2_000_000;
 
@@ -55,12 +61,33 @@ class HandOverSimulationTest {
         CRASHES_AND_ZOMBIES
     }
 
+    /** The state of a session at the time when its grant changes. */
+    enum State {
+        CONNECTED,
+        OFFLINE,
+        PARKED,
+        MOVING,
+        ADOPTED,
+        RESTARTED
+    }
+
     private final SimulatedKafka kafka = new SimulatedKafka();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final EdgeMetrics metrics = new EdgeMetrics(EdgeId.of("e"), meters);
     private final Random random = new Random();
     private final List<SimulatedEdge> edges = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
+
+    /** Empty in a run without authentication. */
+    private final Map<EdgeId, SimulatedSecurityFile> securityFiles = new HashMap<>();
+
+    /** The newest grants, by user. Each edge reloads them at its own time. */
+    private final Map<String, Set<String>> grants = new HashMap<>();
+
+    @AfterEach
+    void closeSecurityFiles() {
+        securityFiles.values().forEach(SimulatedSecurityFile::close);
+    }
 
     static Stream<Arguments> runs() {
         return IntStream.range(
@@ -90,6 +117,154 @@ class HandOverSimulationTest {
                         .count())
                 .isPositive();
         assertNothingIsLeftBehind();
+    }
+
+    @ParameterizedTest
+    @MethodSource("runs")
+    void shouldDeliverAllThatIsGrantedAndNothingElseWhileGrantsChange(
+            int seed, Faults faults, @TempDir Path directory) {
+        startSecured(seed, directory);
+        for (int i = 0; i < 4; i++) {
+            clients.add(SimulatedClient.authenticated("client " + i, kafka, random));
+            grants.put("client " + i, Set.of("topic 0", "topic 1", "topic 2"));
+        }
+        edges.forEach(edge -> edge.reload(grants));
+
+        for (int i = 0; i < STEPS; i++) {
+            subscribeToGrants();
+            disturbGrants();
+            disturb(faults);
+            step();
+        }
+        edges.forEach(edge -> edge.reload(grants));
+        subscribeToGrants();
+        settle();
+
+        clients.forEach(this::assertGotEverythingInOrder);
+        assertThat(clients).allSatisfy(client -> assertThat(client.forbidden).isEmpty());
+        assertThat(meters.find("hereabouts.edge.dropped").counters())
+                .filteredOn(counter -> counter.count() > 0)
+                .allMatch(counter -> "not_authorized".equals(counter.getId().getTag("reason")));
+        assertNothingIsLeftBehind();
+    }
+
+    static Stream<Arguments> runsInEachState() {
+        return Stream.of(State.values())
+                .flatMap(state -> runs().map(run -> Arguments.of(state, run.get()[0], run.get()[1])));
+    }
+
+    @ParameterizedTest
+    @MethodSource("runsInEachState")
+    void shouldKeepTheAllowedMessagesOfARevokedSubscription(
+            State state, int seed, Faults faults, @TempDir Path directory) {
+        startSecured(seed, directory);
+        SimulatedClient client = queueInState(state);
+
+        client.giveUp("#");
+        grant(client, "topic 0", "topic 1");
+        client.stalls = false;
+        if (client.connection == null && seed % 2 == 0) {
+            client.connect(edges.get(0).dead ? edges.get(1) : edges.get(0));
+        }
+        runFor(random.nextInt(chance(2) ? 500 : 2 * (int) SimulatedEdge.GRACE.toMillis()));
+        SimulatedEdge owner = ownerOf(client).orElse(edges.get(0));
+        switch (faults) {
+            case ORDERLY_STOPS -> owner.drain();
+            case CRASHES -> owner.dead = true;
+            case CRASHES_AND_ZOMBIES -> owner.pausedUntil = kafka.now + 12_000;
+        }
+        runFor(random.nextInt(15_000));
+        settle();
+
+        assertThat(client.forbidden).isEmpty();
+        assertNothingIsLeftBehind();
+        assertGotAllOfTopics(client, "topic 0", "topic 1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OFFLINE", "PARKED", "ADOPTED", "RESTARTED"})
+    void shouldLoseNothingWhenAGrantIsWidenedAgainWithinTheGracePeriod(State state, @TempDir Path directory) {
+        startSecured(1, directory);
+        SimulatedClient client = queueInState(state);
+
+        grant(client, "topic 0");
+        runFor(SimulatedEdge.GRACE.toMillis() / 2);
+        burst(100);
+        grant(client, "#");
+        runFor(2 * SimulatedEdge.GRACE.toMillis());
+        burst(100);
+        settle();
+
+        assertGotAllOfTopics(client, "topic 0", "topic 1", "topic 2");
+    }
+
+    /** Returns a client in this state that has subscribed to {@code #}, and has more than a page of messages to get. */
+    private SimulatedClient queueInState(State state) {
+        SimulatedClient client = SimulatedClient.authenticated("c", kafka, random);
+        grants.put(client.id, Set.of("#"));
+        edges.forEach(edge -> edge.reload(grants));
+        connectAndSubscribe(client, "#");
+        SimulatedEdge east = edges.get(0);
+        if (state == State.CONNECTED) {
+            client.stalls = true;
+        } else {
+            queueWhileOffline(client, 0);
+        }
+        // If the edge is dead, no cursor lists the messages, and only the subscription can find them.
+        east.dead = state == State.ADOPTED || state == State.RESTARTED;
+        burst(2_500);
+        runUntil(() -> kafka.hasCommitted(kafka.ends()) && (east.dead || east.hasReadAllDeliveries()));
+        switch (state) {
+            case CONNECTED, OFFLINE -> {}
+            case PARKED -> {
+                kafka.fill(east.id, 45_000);
+                int parked = 1 + random.nextInt(2_500);
+                runUntil(() -> kafka.parked >= parked);
+            }
+            case MOVING -> client.connect(edges.get(1));
+            case ADOPTED -> runUntil(() -> ownerOf(client).isPresent());
+            case RESTARTED -> restart(0);
+        }
+        return client;
+    }
+
+    private Optional<SimulatedEdge> ownerOf(SimulatedClient client) {
+        return edges.stream()
+                .filter(edge -> !edge.dead && edge.sessions.claims.get(client.id) != null)
+                .findFirst();
+    }
+
+    /** Replaces the grants of a client. The edges reload their files one after another. */
+    private void grant(SimulatedClient client, String... topicFilters) {
+        grants.put(client.id, Set.of(topicFilters));
+        for (SimulatedEdge edge : edges) {
+            edge.reload(grants);
+            runFor(random.nextInt(50));
+        }
+    }
+
+    /** Sometimes adds or removes a grant, or lets an edge reload its file. The grant of "topic 0" is never removed. */
+    private void disturbGrants() {
+        if (chance(500)) {
+            SimulatedClient client = any(clients);
+            String topic = "topic " + (1 + random.nextInt(2));
+            Set<String> changed = new HashSet<>(grants.getOrDefault(client.id, Set.of()));
+            if (!changed.add(topic)) {
+                changed.remove(topic);
+                client.giveUp(topic);
+            }
+            grants.put(client.id, changed);
+        } else if (chance(50)) {
+            any(edges).reload(grants);
+        }
+    }
+
+    /** Lets the clients subscribe to all granted topics, unless an edge with an older file could still revoke them. */
+    private void subscribeToGrants() {
+        if (securityFiles.values().stream().allMatch(file -> file.has(grants))) {
+            clients.forEach(client ->
+                    grants.getOrDefault(client.id, Set.of()).stream().sorted().forEach(client::subscribe));
+        }
     }
 
     @ParameterizedTest
@@ -532,6 +707,11 @@ class HandOverSimulationTest {
         assertThat(kafka.parked).isEqualTo(105_000);
     }
 
+    private void startSecured(int seed, Path directory) {
+        EDGES.forEach(edge -> securityFiles.put(edge, new SimulatedSecurityFile(edge, directory, metrics)));
+        startParking(seed);
+    }
+
     private void startParking(int seed) {
         kafka.cleanUp = Duration.ofSeconds(3);
         start(seed);
@@ -645,9 +825,7 @@ class HandOverSimulationTest {
 
     private void start(int seed) {
         random.setSeed(seed);
-        for (String edge : List.of("east", "west", "north")) {
-            edges.add(new SimulatedEdge(EdgeId.of(edge), kafka, random, metrics));
-        }
+        EDGES.forEach(edge -> edges.add(newRun(edge)));
         for (int i = 0; i < 4; i++) {
             clients.add(new SimulatedClient("client " + i, kafka, random));
             clients.get(i).subscribe("topic " + i % 3);
@@ -681,7 +859,7 @@ class HandOverSimulationTest {
             client.connect(client.equals(clients.get(0)) ? edges.get(index % 2) : edge);
         } else if (chance(3_000)) {
             client.leave();
-        } else if (chance(10_000)) {
+        } else if (securityFiles.isEmpty() && chance(10_000)) {
             client.subscribe("topic " + random.nextInt(3));
         } else if (chance(50)) {
             client.publish();
@@ -706,7 +884,11 @@ class HandOverSimulationTest {
     }
 
     private void restart(int index) {
-        edges.set(index, new SimulatedEdge(edges.get(index).id, kafka, random, metrics));
+        edges.set(index, newRun(edges.get(index).id));
+    }
+
+    private SimulatedEdge newRun(EdgeId edge) {
+        return new SimulatedEdge(edge, kafka, random, metrics, Optional.ofNullable(securityFiles.get(edge)));
     }
 
     private void burst(int publications) {
@@ -723,8 +905,8 @@ class HandOverSimulationTest {
     }
 
     /**
-     * Runs the simulation until all edges are running, all clients are connected and idle, and nothing has been
-     * received for five simulated seconds.
+     * Runs the simulation until all edges are running, all clients are connected and idle, all sessions have caught up,
+     * and nothing has been received for five simulated seconds.
      */
     private void settle() {
         long quietSince = kafka.now;
@@ -742,6 +924,7 @@ class HandOverSimulationTest {
                     clients.stream().mapToInt(client -> client.received.size()).sum();
             if (now != received
                     || !clients.stream().allMatch(SimulatedClient::isIdle)
+                    || clients.stream().anyMatch(SimulatedClient::isCatchingUp)
                     || !edges.stream().allMatch(SimulatedEdge::isRunning)) {
                 quietSince = kafka.now;
                 received = now;
@@ -757,8 +940,19 @@ class HandOverSimulationTest {
     }
 
     private void assertGotEverythingInOrder(SimulatedClient client) {
+        assertGotInOrder(client, client.subscribed);
+    }
+
+    private void assertGotAllOfTopics(SimulatedClient client, String... topics) {
+        Map<String, int[]> fromStart = new HashMap<>();
+        Stream.of(topics).forEach(topic -> fromStart.put(topic, new int[SimulatedKafka.PARTITIONS]));
+        assertGotInOrder(client, fromStart);
+    }
+
+    /** @param expected for each topic name, the offsets of {@code publications} from which no message may be lost */
+    private void assertGotInOrder(SimulatedClient client, Map<String, int[]> expected) {
         Set<String> missing = new LinkedHashSet<>();
-        client.subscribed.forEach((topic, from) -> {
+        expected.forEach((topic, from) -> {
             for (int partition = 0; partition < from.length; partition++) {
                 kafka.publications.get(partition).stream()
                         .skip(from[partition])

@@ -10,12 +10,15 @@ import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.SubscribedFilter;
+import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -56,8 +59,14 @@ final class SimulatedClient {
     /** The payloads of the client's own QoS 2 publications for which it has received the PUBCOMP. */
     final List<String> completed = new ArrayList<>();
 
+    /** The topic names that an edge has sent to the client, although the edge's security file forbade them. */
+    final List<String> forbidden = new ArrayList<>();
+
     @Nullable
     Connection connection;
+
+    /** True while the client reads no packets. */
+    boolean stalls;
 
     private final SimulatedKafka kafka;
     private final Random random;
@@ -66,6 +75,10 @@ final class SimulatedClient {
     private final Map<Integer, String> unacknowledged = new LinkedHashMap<>();
     private final Set<Integer> releasing = new HashSet<>();
     private final Supplier<ClientConnection.Request> requests;
+
+    /** How often the client has given up each topic filter. A SUBACK from before that promises nothing. */
+    private final Map<String, Integer> givenUp = new HashMap<>();
+
     private boolean hasSession;
     private int count;
 
@@ -84,6 +97,14 @@ final class SimulatedClient {
         return new ClientConnection.Request(id, cleanStart, expiry, new ClientConnection.Identity(null, null), will);
     }
 
+    /** Creates a client that is authenticated as the user whose name is the client id. */
+    static SimulatedClient authenticated(String id, SimulatedKafka kafka, Random random) {
+        var identity = new ClientConnection.Identity(
+                id, new StoredAdmission(id, AdmissionMethod.CERTIFICATE, "", List.of(), ""));
+        return new SimulatedClient(
+                id, kafka, random, () -> new ClientConnection.Request(id, false, 3_600, identity, null));
+    }
+
     static ClientWill will(String id, String topic, long delaySeconds, Random random) {
         Publication will = TestPublications.publication(topic, id + "#" + random.nextLong(), 1, "")
                 .setPublisher(id)
@@ -97,6 +118,10 @@ final class SimulatedClient {
 
     boolean isIdle() {
         return isOnline() && unacknowledged.isEmpty() && subscribed.keySet().equals(wanted);
+    }
+
+    boolean isCatchingUp() {
+        return connection != null && connection.edge.table.of(id).isCatchingUp();
     }
 
     void connect(SimulatedEdge edge) {
@@ -118,6 +143,13 @@ final class SimulatedClient {
         if (wanted.add(topic) && connection != null && connection.accepted) {
             connection.subscribe(topic);
         }
+    }
+
+    /** Stops relying on a subscription that has lost its grant. Sends no UNSUBSCRIBE. */
+    void giveUp(String topic) {
+        wanted.remove(topic);
+        subscribed.remove(topic);
+        givenUp.merge(topic, 1, Integer::sum);
     }
 
     /**
@@ -142,7 +174,9 @@ final class SimulatedClient {
             connection = null;
             return;
         }
-        for (int i = random.nextInt(40); i > 0 && !open.toClient.isEmpty() && open.equals(connection); i--) {
+        for (int i = stalls ? 0 : random.nextInt(40);
+                i > 0 && !open.toClient.isEmpty() && open.equals(connection);
+                i--) {
             open.toClient.remove().run();
         }
     }
@@ -213,6 +247,7 @@ final class SimulatedClient {
         private void subscribe(String topic) {
             Subscription plain = Subscription.plain(
                     id, SubscribedFilter.parse(topic), new Subscription.Options(2, false, false, 0, null));
+            int attempt = givenUp.getOrDefault(topic, 0);
             toEdge(() -> {
                 if (edge.table.of(id).isCurrent(number)) {
                     var pending = new CompletableFuture<Runnable>();
@@ -221,15 +256,22 @@ final class SimulatedClient {
                             plain,
                             kafka.now,
                             () -> edge.loop.add(() -> pending.join().run()),
-                            () -> suback(topic)));
+                            () -> {
+                                edge.authorizer.ifPresent(each -> each.subscribed(plain, null, Runnable::run));
+                                suback(topic, attempt);
+                            }));
                 }
             });
         }
 
-        private void suback(String topic) {
+        private void suback(String topic, int attempt) {
             edge.sessions.writer.whenStored(Objects.requireNonNull(edge.sessions.claims.get(id)), () -> {
                 if (edge.table.of(id).isCurrent(number)) {
-                    toClient.add(() -> subscribed.putIfAbsent(topic, kafka.ends()));
+                    toClient.add(() -> {
+                        if (attempt == givenUp.getOrDefault(topic, 0)) {
+                            subscribed.putIfAbsent(topic, kafka.ends());
+                        }
+                    });
                 }
             });
         }
@@ -269,6 +311,12 @@ final class SimulatedClient {
 
         @Override
         public void send(List<Outbound> packets, @Nullable Runnable written) {
+            for (Outbound packet : packets) {
+                if (packet instanceof Outbound.Publish publish) {
+                    String topic = publish.message().publication().getTopic();
+                    edge.securityFile.filter(file -> !file.allows(id, topic)).ifPresent(file -> forbidden.add(topic));
+                }
+            }
             packets.forEach(packet -> toClient.add(() -> receive(packet)));
             if (written != null) {
                 edge.loop.add(written);

@@ -21,6 +21,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
+import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.shared.WithoutRerouting;
 import io.hereabouts.bridge.subscription.Activations;
@@ -64,12 +65,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Requests {
 
+    /** The time for which an offline session keeps a forbidden subscription. */
+    static final Duration GRACE = Duration.ofSeconds(6);
+
     final EdgeId id;
     final ClientTable table = new ClientTable(new ClientLocations(Optional.empty()));
     final Sessions sessions;
     final Interests interests;
     final Subscriptions subscriptions;
     final Activations activations;
+    final Optional<SimulatedSecurityFile> securityFile;
+    final Optional<SessionAuthorizer> authorizer;
     final Deque<Runnable> loop = new ArrayDeque<>();
 
     /** The wills that this run has begun to publish. A real edge authorizes each will at that moment. */
@@ -99,14 +105,23 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
     private boolean draining;
     private @Nullable CompletableFuture<Void> stopped;
 
-    SimulatedEdge(EdgeId id, SimulatedKafka kafka, Random random, EdgeMetrics metrics) {
+    SimulatedEdge(
+            EdgeId id,
+            SimulatedKafka kafka,
+            Random random,
+            EdgeMetrics metrics,
+            Optional<SimulatedSecurityFile> securityFile) {
         this.id = id;
+        this.securityFile = securityFile;
         this.kafka = kafka;
         this.random = random;
-        EdgeConfig config = EdgeConfig.builder(id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
+        EdgeConfig.Builder settings = EdgeConfig.builder(
+                        id, KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
                 .adoptAfter(Duration.ofSeconds(8))
                 .cleanUp(kafka.cleanUp)
-                .build();
+                .set("security.reload", GRACE.dividedBy(60));
+        securityFile.ifPresent(file -> settings.set("security.file", file.path));
+        EdgeConfig config = settings.build();
         peers = new Peers(id, new StoredSessions());
         (random.nextBoolean() ? kafka.sessions : kafka.compactedSessions()).forEach(peers.registry()::apply);
         sessionsRead = kafka.sessions.size();
@@ -133,6 +148,10 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
 
         run = new RunId(Long.toHexString(random.nextLong()));
         PublicationLookup lookup = (user, key, publicationId, notBefore) -> isStored(publicationId);
+        authorizer = securityFile.map(file ->
+                new SessionAuthorizer(config, kafka, metrics, file.security, table, subscriptions, named -> {}));
+        List<SessionListener> listeners = new ArrayList<>(List.of(activations));
+        authorizer.ifPresent(listeners::add);
         sessions = new Sessions(
                 config,
                 loop::add,
@@ -148,7 +167,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 shared,
                 this::publish,
                 lookup,
-                List.of(activations));
+                listeners);
         sessions.reader.recover(Runnable::run);
         follow(sessions.reader::read);
         kafka.interests.stream()
@@ -198,6 +217,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             interests.tick(kafka.now);
             activations.tick(kafka.now);
             sessions.tick();
+            authorizer.ifPresent(each -> each.tick(sessions, named -> {}));
             if (draining) {
                 sessions.coordinator.connections().stream().findFirst().ifPresent(ClientConnection::drain);
             }
@@ -217,6 +237,17 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             draining = true;
             sessions.coordinator.refuseNewConnections();
         });
+    }
+
+    /** Reloads the security file. A dead edge starts with these grants at its next run. */
+    void reload(Map<String, Set<String>> grants) {
+        if (securityFile.orElseThrow().reload(grants)) {
+            loop.add(authorizer.orElseThrow()::fileChanged);
+        }
+    }
+
+    boolean hasReadAllDeliveries() {
+        return dispatcher.position().offset() == kafka.log(id.value()).records.size();
     }
 
     /** Makes Kafka lose this edge's deliveries from the offset on. The edge notices that at once. */
