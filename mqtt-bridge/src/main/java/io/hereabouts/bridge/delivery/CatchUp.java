@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -99,6 +101,12 @@ final class CatchUp {
      */
     private final Deque<String> woken = new ArrayDeque<>();
 
+    /** The sessions that read nothing until their log has been checked for a truncation. */
+    private final Set<Outbox> unvalidated = new HashSet<>();
+
+    /** The checks that are under way, by edge, offset and leader epoch. Sessions from the same edge share a check. */
+    private final Map<List<Object>, CompletableFuture<Long>> validations = new HashMap<>();
+
     private final Consumer<String> wake = woken::add;
 
     /**
@@ -146,6 +154,31 @@ final class CatchUp {
         woken.add(outbox.client);
     }
 
+    /**
+     * Moves an added session back if Kafka has truncated the log that it reads before that edge's checkpoint. The edge
+     * may have crashed before it noticed, and the session would then skip the new deliveries at the reused offsets.
+     */
+    void validate(Outbox outbox, LogPosition checkpoint) {
+        List<Object> key = List.of(checkpoint.edge(), checkpoint.offset(), checkpoint.leaderEpoch());
+        unvalidated.add(outbox);
+        EdgeLoop.watch(validations
+                .computeIfAbsent(key, first -> logs.validate(checkpoint))
+                .thenAccept(valid -> {
+                    var unused = validations.remove(key);
+                    if (unvalidated.remove(outbox)) {
+                        if (valid < Math.min(checkpoint.offset(), outbox.progress.offset)) {
+                            outbox.progress.offset = valid;
+                            outbox.countPossibleLoss();
+                        }
+                        woken.add(outbox.client);
+                    }
+                }));
+    }
+
+    boolean isValidating(Outbox outbox) {
+        return unvalidated.contains(outbox);
+    }
+
     private void follow(Outbox outbox) {
         scans.computeIfAbsent(outbox.progress.edge, of -> new Scan())
                 .cohorts
@@ -166,6 +199,7 @@ final class CatchUp {
     void remove(Outbox outbox) {
         leaveCohort(outbox);
         resumeAt.remove(outbox);
+        unvalidated.remove(outbox);
         sessions.catchingUp(outbox.client, false);
     }
 
@@ -210,7 +244,7 @@ final class CatchUp {
     void advance() {
         while (!woken.isEmpty()) {
             Outbox outbox = outboxes.of(woken.remove());
-            if (outbox != null && outbox.isCatchingUp()) {
+            if (outbox != null && outbox.isCatchingUp() && !isValidating(outbox)) {
                 prepare(outbox);
             }
         }

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -113,22 +114,23 @@ public final class DeliveryConsumer {
         // The reader must be unfiltered, because routers return receipts in the headers of probes (records without a
         // value), which a normal reader skips.
         this.reader = lifecycle.own(TopicReader.openUnfiltered(settings)).assign(List.of(partition));
-        ListOffsetsResultInfo end = fetchEnd(admin);
+        ListOffsetsResultInfo end = fetchEnd(admin, partition, new ListOffsetsOptions());
         LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end.offset(), new Watermarks()));
-        this.start = new DeliveryDispatcher.Start(position, position.offset() > end.offset() ? 0 : end.offset());
         this.submitted = position.offset();
         this.leaderEpoch = position.leaderEpoch();
         this.truncation = Truncation.find(reader, partition, leaderEpoch, submitted, end);
         // With the leader epoch, the consumer notices a later truncation even if it has read no record by then.
         long first = truncation.map(Truncation::from).orElse(submitted);
+        this.start = new DeliveryDispatcher.Start(position, position.offset() > end.offset() ? 0 : end.offset(), first);
         reader.seek(partition, new OffsetAndMetadata(first, end.leaderEpoch(), ""));
         metrics.gauge(
                 "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
     }
 
-    private ListOffsetsResultInfo fetchEnd(Admin admin) throws InterruptedException {
+    static ListOffsetsResultInfo fetchEnd(Admin admin, TopicPartition partition, ListOffsetsOptions options)
+            throws InterruptedException {
         try {
-            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
                     .partitionResult(partition)
                     .get();
         } catch (ExecutionException e) {

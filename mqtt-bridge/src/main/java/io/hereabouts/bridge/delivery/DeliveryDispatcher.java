@@ -3,10 +3,12 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Activations;
 import io.hereabouts.bridge.subscription.AppliedPositions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -31,8 +33,13 @@ public final class DeliveryDispatcher {
      *
      * @param endOffset the end offset of the deliveries when the edge started; only restored sessions get the
      *     deliveries before it
+     * @param validOffset the first offset that a log truncation has lost; the position's offset if none is lost
      */
-    public record Start(LogPosition position, long endOffset) {}
+    public record Start(LogPosition position, long endOffset, long validOffset) {
+        public Start(LogPosition position, long endOffset) {
+            this(position, endOffset, position.offset());
+        }
+    }
 
     private final Subscriptions subscriptions;
     private final AppliedPositions routers;
@@ -52,6 +59,7 @@ public final class DeliveryDispatcher {
     private long highestRestorable;
 
     private volatile LogPosition position;
+    private boolean hasRewound;
 
     public DeliveryDispatcher(
             ClientTable sessions,
@@ -76,9 +84,10 @@ public final class DeliveryDispatcher {
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
         this.position = start.position();
-        this.highestRestorable = position.leaderEpoch() == LogPosition.UNKNOWN_EPOCH
+        long highestStored = position.leaderEpoch() == LogPosition.UNKNOWN_EPOCH
                 ? Long.MAX_VALUE
                 : Math.max(startOffset, position.offset());
+        this.highestRestorable = start.validOffset() < position.offset() ? start.validOffset() : highestStored;
     }
 
     /** Returns the position before which all deliveries have been dispatched. Thread-safe. */
@@ -200,8 +209,16 @@ public final class DeliveryDispatcher {
             startOffset = Math.min(startOffset, offset);
             outboxes.rewind(position.edge(), offset);
             catchUp.rewind(offset);
+            hasRewound = true;
         }
         dispatchedUpTo(offset);
+    }
+
+    /** Returns whether a log truncation has moved the consumer back since the last call. */
+    public boolean takeRewind() {
+        boolean taken = hasRewound;
+        hasRewound = false;
+        return taken;
     }
 
     /** Tells the sessions that Kafka has lost records, as the record at this offset of the deliveries reports. */
@@ -257,11 +274,30 @@ public final class DeliveryDispatcher {
     public void resume(Outbox outbox) {
         if (outbox.progress.edge.equals(position.edge()) && outbox.progress.offset > highestRestorable) {
             // A cursor can be newer than the checkpoint, so a log truncation may concern only the cursor.
-            outbox.progress.offset = position.offset();
+            outbox.progress.offset = Math.min(position.offset(), highestRestorable);
             outbox.countPossibleLoss();
         }
         outboxes.add(outbox);
         catchUp.add(outbox);
+    }
+
+    /**
+     * Checks the log that a {@linkplain #resume resumed} outbox reads for a truncation.
+     *
+     * @param isRecovered whether this edge restores the outbox as it starts. Its consumer then checks its own log.
+     */
+    public void validate(Outbox outbox, Peers peers, boolean isRecovered) {
+        EdgeId edge = outbox.progress.edge;
+        if (!isRecovered || !edge.equals(position.edge())) {
+            peers.checkpoint(edge.value())
+                    .filter(last -> last.getReadLeaderEpoch() != LogPosition.UNKNOWN_EPOCH)
+                    .ifPresent(last -> catchUp.validate(outbox, LogPosition.read(edge, last)));
+        }
+    }
+
+    /** Returns whether the check that {@link #validate} has begun is still under way. */
+    public boolean isValidating(Outbox outbox) {
+        return catchUp.isValidating(outbox);
     }
 
     /** Encodes an outbox for storage; see {@link StoredOutbox#of}. */

@@ -45,6 +45,14 @@ public interface DeliveryLog {
     }
 
     /**
+     * Checks a position for log truncation. Returns the position's offset if the log has lost no record before it, and
+     * otherwise the first offset that the log uses again.
+     */
+    default CompletableFuture<Long> validate(LogPosition position) {
+        return read(of(position.edge()), position.offset()).thenApply(batch -> position.offset());
+    }
+
+    /**
      * Returns the cut of an edge's deliveries: an offset such that the deliveries of all publications from before this
      * call lie below it. The future completes when the routers have processed these publications.
      */

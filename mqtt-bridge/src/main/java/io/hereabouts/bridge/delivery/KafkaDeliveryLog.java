@@ -101,6 +101,11 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     }
 
     @Override
+    public CompletableFuture<Long> validate(LogPosition position) {
+        return reader.validate(of(position.edge()), position, admin);
+    }
+
+    @Override
     public CompletableFuture<Long> cut(EdgeId edge) {
         return cuts.cut(of(edge));
     }

@@ -11,16 +11,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +43,16 @@ final class LogReader {
     /** The number of batches that may wait for a busy edge loop. */
     private static final int MAX_UNHANDLED = 32;
 
-    private record Read(TopicPartition log, long offset, CompletableFuture<Batch> result) {}
+    private interface Attempt {
+        /** Asks Kafka once. Returns null if Kafka has not answered yet. */
+        @Nullable
+        Batch run() throws InterruptedException;
+    }
+
+    private record Read(TopicPartition log, Attempt attempt, CompletableFuture<Batch> result) {}
 
     /** Ends the wait for reads when the edge closes, which would otherwise take up to {@link #IDLE}. */
-    private static final Read CLOSING = new Read(new TopicPartition("", 0), 0, new CompletableFuture<>());
+    private static final Read CLOSING = new Read(new TopicPartition("", 0), () -> null, new CompletableFuture<>());
 
     private final EdgeLoop loop;
     private final TopicReader reader;
@@ -78,7 +88,16 @@ final class LogReader {
 
     /** Queues a {@linkplain DeliveryLog#read read}. */
     CompletableFuture<Batch> read(TopicPartition log, long offset) {
-        Read read = new Read(log, offset, new CompletableFuture<>());
+        return queue(log, () -> attempt(log, offset));
+    }
+
+    /** Queues a {@linkplain DeliveryLog#validate check for log truncation}. */
+    CompletableFuture<Long> validate(TopicPartition log, LogPosition position, Admin admin) {
+        return queue(log, () -> attemptValidation(log, position, admin)).thenApply(Batch::from);
+    }
+
+    private CompletableFuture<Batch> queue(TopicPartition log, Attempt attempt) {
+        Read read = new Read(log, attempt, new CompletableFuture<>());
         reads.add(read);
         return read.result();
     }
@@ -96,7 +115,7 @@ final class LogReader {
         if (read == null || read.equals(CLOSING)) {
             return;
         }
-        Batch batch = attempt(read.log(), read.offset());
+        Batch batch = read.attempt().run();
         if (batch != null) {
             current = null;
             unhandled.acquire();
@@ -139,14 +158,37 @@ final class LogReader {
         } catch (OffsetOutOfRangeException e) {
             ends.clear();
             if (e instanceof LogTruncationException || !e.partitions().contains(log)) {
-                // The error concerns the position of an earlier read. The next attempt seeks again.
-                consumer.assign(List.of());
-                usedAtNanos.clear();
+                forgetPositions();
                 return null;
             }
             reader.seekToBeginning(List.of(log));
             return new Batch(consumer.position(log), consumer.position(log), List.of());
         }
+    }
+
+    /** Returns an empty batch at the offset up to which the position is valid, or null to try again. */
+    private @Nullable Batch attemptValidation(TopicPartition log, LogPosition position, Admin admin)
+            throws InterruptedException {
+        long valid = position.offset();
+        if (!reader.consumer().partitionsFor(log.topic()).isEmpty()) {
+            var timeout = new ListOffsetsOptions().timeoutMs((int) REQUEUE_AFTER.toMillis());
+            var end = DeliveryConsumer.fetchEnd(admin, log, timeout);
+            var stored = new OffsetAndMetadata(valid, Optional.of(position.leaderEpoch()), "");
+            try {
+                seek(log, valid);
+                valid = reader.validate(log, stored, end);
+            } catch (OffsetOutOfRangeException e) {
+                forgetPositions();
+                return null;
+            }
+        }
+        return new Batch(valid, valid, List.of());
+    }
+
+    /** Recovers from an error that concerns the position of an earlier read. The next attempt seeks again. */
+    private void forgetPositions() {
+        reader.consumer().assign(List.of());
+        usedAtNanos.clear();
     }
 
     /** Makes the next poll return only records of this log, from the offset on. */

@@ -88,6 +88,7 @@ final class Checkpoints {
      */
     SessionLog.Entry next(boolean stopped) {
         // After a log truncation, a restored session would otherwise skip the new deliveries at the reused offsets.
+        roundBegin = roundBegin.atMost(deliveries.position());
         acknowledged = acknowledged.atMost(deliveries.position());
         sweep.limitTo(deliveries.position());
         EdgeCheckpoint.Builder checkpoint = EdgeCheckpoint.newBuilder()

@@ -193,6 +193,7 @@ final class SessionLifecycle {
             }
             Optional.ofNullable(cursor.getEvents()).ifPresent(state -> restoreEvents(stored, state));
             deliveries.resume(outbox);
+            deliveries.validate(outbox, peers, /* isRecovered= */ stored.id().equals(own.id));
             listeners.forEach(listener -> listener.restored(own.client));
         } else {
             table.locations().put(own.client, null, now);
@@ -443,9 +444,14 @@ final class SessionLifecycle {
         }
     }
 
-    /** Returns whether no will and no QoS 2 publication of the client is waiting to be stored in Kafka. */
+    /**
+     * Returns whether no will and no QoS 2 publication of the client is waiting to be stored in Kafka, and the
+     * session's offset has been checked for a log truncation. The next owner may be too late to detect that truncation.
+     */
     boolean isSettled(OwnClaim own) {
-        return !wills.isPublishing(own.client) && (own.session == null || own.session.received.isSettled());
+        return !wills.isPublishing(own.client)
+                && (own.session == null
+                        || (own.session.received.isSettled() && !deliveries.isValidating(own.session.outbox)));
     }
 
     private final class PublishOwner implements ReceivedPublishes.Owner {

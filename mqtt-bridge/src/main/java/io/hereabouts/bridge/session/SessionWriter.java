@@ -261,6 +261,13 @@ final class SessionWriter {
         if (closed || committing != null) {
             return;
         }
+        if (deliveries.takeRewind()) {
+            // The stored offsets may lie beyond new deliveries. The old checkpoint reveals that to whoever restores a
+            // session, so it may advance only after all cursors have been stored again.
+            claims.all().stream()
+                    .filter(own -> own.written.cursor.hasQueue() && !own.state().isFinal())
+                    .forEach(dirty::add);
+        }
         boolean endsRound = roundOver || stopping != null;
         if (endsRound) {
             selectForRound();

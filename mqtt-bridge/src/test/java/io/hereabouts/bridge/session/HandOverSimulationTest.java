@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -46,7 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates clients that move among three edges while the edges crash, freeze and stop, and while the router fails
- * over, and while grants change. One seed determines the whole interleaving. {@code -Dhereabouts.sessions.seeds} runs more seeds.
+ * over, and while grants change. One seed determines the whole interleaving.
+ * {@code -Dhereabouts.sessions.seeds} runs more seeds.
  */
 class HandOverSimulationTest {
 
@@ -89,11 +91,14 @@ class HandOverSimulationTest {
         securityFiles.values().forEach(SimulatedSecurityFile::close);
     }
 
-    static Stream<Arguments> runs() {
+    private static IntStream seeds() {
         return IntStream.range(
-                        Integer.getInteger("hereabouts.sessions.seed", 0),
-                        Integer.getInteger("hereabouts.sessions.seeds", 2 * Faults.values().length))
-                .mapToObj(seed -> Arguments.of(seed, Faults.values()[seed % Faults.values().length]));
+                Integer.getInteger("hereabouts.sessions.seed", 0),
+                Integer.getInteger("hereabouts.sessions.seeds", 2 * Faults.values().length));
+    }
+
+    static Stream<Arguments> runs() {
+        return seeds().mapToObj(seed -> Arguments.of(seed, Faults.values()[seed % Faults.values().length]));
     }
 
     @ParameterizedTest
@@ -642,13 +647,85 @@ class HandOverSimulationTest {
         kafka.fill(east.id, 10);
         runFor(3_000);
 
-        east.truncateDeliveries(kept);
+        kafka.log("east").truncate(kept);
         runUntil(() -> east.peers().checkpoint("east").orElseThrow().getRead() == kept);
         east.dead = true;
         stream("topic", 1);
         settle();
 
         assertGotEverythingInOrder(client);
+    }
+
+    static Stream<Arguments> crashesAfterATruncation() {
+        return seeds().boxed().flatMap(seed -> Stream.of(Arguments.of(seed, false), Arguments.of(seed, true)));
+    }
+
+    /** The edge crashes before it notices the truncation, or up to two checkpoints later. */
+    @ParameterizedTest
+    @MethodSource("crashesAfterATruncation")
+    void shouldSkipNothingNewWhenAnEdgeCrashesSoonAfterALogTruncation(int seed, boolean restarts) {
+        start(seed);
+        clients.clear();
+        SimulatedEdge east = edges.get(0);
+        SimulatedClient stalled = connectAndSubscribe(new SimulatedClient("stalled", kafka, random), "topic 0");
+        SimulatedClient offline = connectAndSubscribe(new SimulatedClient("offline", kafka, random), "topic 1");
+        SimulatedClient busy = connectAndSubscribe(new SimulatedClient("busy", kafka, random), "topic 2");
+        int kept = kafka.log("east").records.size();
+        kafka.fill(east.id, 100);
+        runFor(3_000);
+        // The cursor of this client has an offset that Kafka will use again.
+        queueWhileOffline(offline, 0);
+
+        kafka.log("east").truncate(kept);
+        stalled.stalls = true;
+        burst(300);
+        // A PUBLISH of QoS 2 causes checkpoints before the round ends.
+        busy.publish();
+        for (int i = 0; i < seed % 3; i++) {
+            runUntilCommit("east");
+        }
+        east.dead = true;
+        runUntil(() -> kafka.hasCommitted(kafka.ends()));
+        if (!restarts) {
+            runUntil(() -> clients.stream().allMatch(client -> ownerOf(client).isPresent()));
+        }
+        stalled.stalls = false;
+        settle();
+
+        clients.forEach(this::assertGotEverythingInOrder);
+    }
+
+    @Test
+    void shouldNotTakeNewDeliveriesForAcknowledgedInTheRoundOfALogTruncation() {
+        start(1);
+        clients.clear();
+        SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic 0");
+        int kept = kafka.log("east").records.size();
+        kafka.fill(edges.get(0).id, 100);
+        runFor(3_000);
+        runUntilCommit("east");
+
+        kafka.log("east").truncate(kept);
+        // The client confirms the report of the loss, and its PUBLISH stores a cursor that is not lagging.
+        kafka.publish(1, "topic 0", 1, "id", "1/1/0");
+        runUntil(() -> !client.received.isEmpty());
+        client.publish();
+        runUntil(client::isIdle);
+        client.stalls = true;
+        kafka.publish(1, "topic 0", 1, "id", "1/1/1");
+        runUntilCommit("east");
+        edges.get(0).dead = true;
+        client.stalls = false;
+        settle();
+
+        assertGotEverythingInOrder(client);
+    }
+
+    private void runUntilCommit(String edge) {
+        int before = kafka.sessions.size();
+        byte[] key = SessionKey.checkpoint(edge).bytes();
+        runUntil(() -> kafka.sessions.subList(before, kafka.sessions.size()).stream()
+                .anyMatch(record -> Arrays.equals(record.key(), key)));
     }
 
     @ParameterizedTest

@@ -144,7 +144,10 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
                 metrics,
                 this,
                 List.of(),
-                new DeliveryDispatcher.Start(start, end));
+                new DeliveryDispatcher.Start(
+                        start,
+                        start.offset() > end ? 0 : end,
+                        kafka.log(id.value()).validate(start)));
 
         run = new RunId(Long.toHexString(random.nextLong()));
         PublicationLookup lookup = (user, key, publicationId, notBefore) -> isStored(publicationId);
@@ -250,15 +253,14 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
         return dispatcher.position().offset() == kafka.log(id.value()).records.size();
     }
 
-    /** Makes Kafka lose this edge's deliveries from the offset on. The edge notices that at once. */
-    void truncateDeliveries(int offset) {
-        var records = kafka.log(id.value()).records;
-        records.subList(offset, records.size()).clear();
-        Gaps.continueAt(dispatcher, offset);
-    }
-
     private void consume() {
         if (stopped != null) {
+            return;
+        }
+        SimulatedKafka.Log log = kafka.log(id.value());
+        long valid = log.validate(dispatcher.position());
+        if (valid < dispatcher.position().offset()) {
+            Gaps.continueAt(dispatcher, valid);
             return;
         }
         Batch batch = batch(of(id), dispatcher.position().offset());
@@ -280,13 +282,15 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
         } catch (UndecodableException e) {
             throw new AssertionError(e);
         }
-        dispatcher.dispatchedUpTo(batch.next());
+        int leaderEpoch =
+                batch.records().isEmpty() ? dispatcher.position().leaderEpoch() : log.leaderEpochAt(batch.next() - 1);
+        Gaps.dispatchedUpTo(dispatcher, batch.next(), leaderEpoch);
         sessions.coordinator.interestsChanged();
     }
 
     private Batch batch(TopicPartition of, long offset) {
         SimulatedKafka.Log log = kafka.log(of.topic());
-        if (offset < log.first) {
+        if (offset < log.first || offset > log.records.size()) {
             return new Batch(log.first, log.first, List.of());
         }
         int next = (int) Math.min(log.records.size(), offset + 1 + random.nextInt(100));
@@ -385,6 +389,16 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
         reads.add(() -> {
             Batch batch = batch(log, offset);
             loop.add(() -> result.complete(batch));
+        });
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Long> validate(LogPosition position) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        reads.add(() -> {
+            long valid = kafka.log(position.edge().value()).validate(position);
+            loop.add(() -> result.complete(valid));
         });
         return result;
     }

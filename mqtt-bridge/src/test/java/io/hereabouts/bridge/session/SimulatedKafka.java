@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.TestPublications;
+import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.avro.Publication;
@@ -43,6 +44,24 @@ final class SimulatedKafka implements InstantSource {
         final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         long first;
         long recordsRead;
+
+        /** The end offset of leader epoch 0. It is infinite unless the log has been truncated. */
+        private long firstEpochEnd = Long.MAX_VALUE;
+
+        /** Loses the records from the offset on, and begins leader epoch 1. May be called only once. */
+        void truncate(int offset) {
+            records.subList(offset, records.size()).clear();
+            firstEpochEnd = offset;
+        }
+
+        int leaderEpochAt(long offset) {
+            return offset < firstEpochEnd ? 0 : 1;
+        }
+
+        /** Returns the position's offset, or the first lost offset if that is lower. */
+        long validate(LogPosition position) {
+            return position.leaderEpoch() == 0 ? Math.min(position.offset(), firstEpochEnd) : position.offset();
+        }
     }
 
     final List<ConsumerRecord<byte[], byte[]>> sessions = new ArrayList<>();

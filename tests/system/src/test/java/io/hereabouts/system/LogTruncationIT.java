@@ -122,6 +122,36 @@ class LogTruncationIT {
     }
 
     @Test
+    void shouldDeliverEverythingNewOnAnotherEdgeIfTheOldEdgeHasNotNoticedTheLoss() throws Exception {
+        EmbeddedStack stack = startStack();
+        MqttTestClient before = client(stack, "subscriber").startSession(EXPIRY);
+        before.subscribe("t", AT_LEAST_ONCE);
+        LogFiles flushed = LogFiles.measure(logs);
+        publish(stack, "t", "old", OLD);
+        await().until(() -> before.payloads().size() == OLD);
+        before.disconnect();
+        stack.close();
+
+        restartKafka(flushed, "deliveries.*");
+        stack = cluster.startStack(List.of(), "edge.id=b");
+        // The new messages take the lost offsets in the deliveries of edge a, and then go beyond them.
+        List<String> sent = publish(stack, "t", "new", OLD + NEW);
+        await().until(() -> deliveriesOf("a") >= OLD + NEW);
+        MqttTestClient after = client(stack, "subscriber");
+        assertThat(after.resumeSession(EXPIRY)).isTrue();
+
+        await().until(() -> after.payloads().contains(sent.get(sent.size() - 1)));
+        assertThat(after.payloads()).containsAll(sent);
+        assertThat(after.received()).anyMatch(LogTruncationIT::reportsLoss);
+    }
+
+    private int deliveriesOf(String edge) {
+        List<Long> offsets = new ArrayList<>();
+        TopicReader.readAll(cluster.kafka, topics.deliveries(EdgeId.of(edge)), record -> offsets.add(record.offset()));
+        return offsets.size();
+    }
+
+    @Test
     void shouldStopAnEdgeWhoseSessionsAreLostAndThenAcceptAReleasedPacketId() throws Exception {
         EmbeddedStack stack = startStack();
         LogFiles flushed;
