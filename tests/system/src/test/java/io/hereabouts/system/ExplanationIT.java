@@ -28,12 +28,19 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +66,45 @@ class ExplanationIT {
         assertThat(lease(router, renewedAt + 120_000))
                 .isEqualTo(Step.of(
                         Step.Check.ROUTING, false, "the client's edge east has sent no heartbeat for 120 s; start it"));
+    }
+
+    @Test
+    void shouldNotCallAnEdgeSilentBecauseReadingTheSessionsTookLong() throws Exception {
+        SlowSessions.NOW.set(subscribeAndRenew(KafkaConnection.to(broker.bootstrapServers())));
+        long renewedAt = SlowSessions.NOW.get();
+        var slow = new KafkaConnection(
+                broker.bootstrapServers(), Map.of("consumer.interceptor.classes", SlowSessions.class.getName()));
+        InstantSource clock = () -> Instant.ofEpochMilli(SlowSessions.NOW.get());
+
+        Step lease = lease(new Explanation.Stack(slow, topics, Duration.ofMinutes(2)), clock.withZone(ZoneOffset.UTC));
+
+        assertThat(clock.millis() - renewedAt)
+                .isGreaterThan(Duration.ofMinutes(2).toMillis());
+        assertThat(lease).isEqualTo(Step.of(Step.Check.ROUTING, true, "edge east sent its last heartbeat 0 s ago"));
+    }
+
+    /** Advances a clock by an hour for each record of {@code sessions} that is read. Kafka creates the instances. */
+    public static final class SlowSessions implements ConsumerInterceptor<byte[], byte[]> {
+        private static final AtomicLong NOW = new AtomicLong();
+
+        @Override
+        public ConsumerRecords<byte[], byte[]> onConsume(ConsumerRecords<byte[], byte[]> records) {
+            records.forEach(record -> {
+                if (record.topic().endsWith("sessions")) {
+                    NOW.addAndGet(Duration.ofHours(1).toMillis());
+                }
+            });
+            return records;
+        }
+
+        @Override
+        public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
+
+        @Override
+        public void configure(Map<String, ?> settings) {}
+
+        @Override
+        public void close() {}
     }
 
     @Test
@@ -119,15 +165,13 @@ class ExplanationIT {
     }
 
     private static Step lease(RouterConfig router, long now) throws Exception {
-        Clock clock = Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC);
-        return Explanation.of(
-                        new Explanation.Stack(router.kafka(), router.topics(), router.edgeTimeout()),
-                        "car",
-                        Optional.empty(),
-                        EntityId.of("zone/1"),
-                        null,
-                        clock,
-                        Disclosure.ALL)
+        return lease(
+                new Explanation.Stack(router.kafka(), router.topics(), router.edgeTimeout()),
+                Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC));
+    }
+
+    private static Step lease(Explanation.Stack stack, Clock clock) throws Exception {
+        return Explanation.of(stack, "car", Optional.empty(), EntityId.of("zone/1"), null, clock, Disclosure.ALL)
                 .values()
                 .stream()
                 .flatMap(path -> path.steps().stream())
