@@ -40,11 +40,20 @@ class DisturbedFleetIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String RANGE = "from=2017-03-20T00:00:00Z&to=2017-03-23T00:00:00Z";
 
+    /** With a hysteresis, a fix at a border depends on the fixes before it, which may not have arrived yet. */
     private static final String RULES =
             """
-            collections: {districts: {geofences: {stages: [{categories: [district]}]}}}
+            collections:
+              exact: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}
+              tolerant: {geofences: {stages: [{categories: [district]}]}}
             history: {buses: {topic: 'buses/#'}}
             """;
+
+    private record Visit(String geofence, Instant entered, Instant left) {
+        boolean includesStartOf(Visit other) {
+            return geofence.equals(other.geofence) && !entered.isAfter(other.entered) && !left.isBefore(other.entered);
+        }
+    }
 
     @TempDir
     Path directory;
@@ -159,8 +168,12 @@ class DisturbedFleetIT {
                     .containsExactlyInAnyOrderElementsOf(
                             api.allPages("history/track/" + clean + "?" + RANGE, "features"));
             assertThat(series(disturbed)).isNotEmpty().isEqualTo(series(clean));
-            assertThat(visits(disturbed)).as(bus.getKey()).containsExactlyInAnyOrderElementsOf(visits(clean));
-            visits += visits(clean).size();
+            List<Visit> exact = visits(clean, "exact");
+            assertThat(visits(disturbed, "exact")).as(bus.getKey()).containsExactlyInAnyOrderElementsOf(exact);
+            List<Visit> tolerant = visits(disturbed, "tolerant");
+            assertThat(visits(clean, "tolerant")).as(bus.getKey()).allMatch(visit -> tolerant.stream()
+                    .anyMatch(each -> each.includesStartOf(visit)));
+            visits += exact.size();
         }
         assertThat(visits).isGreaterThan(tracks.size());
     }
@@ -187,9 +200,15 @@ class DisturbedFleetIT {
                 .toList();
     }
 
-    private List<String> visits(String entity) throws Exception {
-        return api.allPages("history/visits?entity=" + entity + "&" + RANGE, "visits").stream()
-                .map(visit -> visit.path("geofence") + " " + visit.path("entered") + " " + visit.path("left"))
+    private List<Visit> visits(String entity, String collection) throws Exception {
+        String query = "history/visits?entity=" + entity + "&collection=" + collection + "&" + RANGE;
+        return api.allPages(query, "visits").stream()
+                .map(visit -> new Visit(
+                        visit.path("geofence").asText(),
+                        Instant.parse(visit.path("entered").asText()),
+                        visit.hasNonNull("left")
+                                ? Instant.parse(visit.path("left").asText())
+                                : Instant.MAX))
                 .toList();
     }
 
