@@ -81,7 +81,8 @@ public final class Router implements PerGeneration.Part {
         this.streams =
                 new KafkaStreams(RouterTopology.build(config, loads, feed, edges, metrics), settings, publications);
         this.metrics = metrics;
-        this.restarts = new ThreadRestartPolicy(config.threads());
+        this.restarts =
+                new ThreadRestartPolicy(config.threads(), config.topics().publications());
         this.lag = () -> ConsumerLag.of(streams.metrics(), config.topics().publications());
         metrics.registerLag(lag);
         metrics.opened(feed.interests());

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
@@ -22,13 +23,16 @@ final class ThreadRestartPolicy {
     private static final Duration SAME_TIME = Duration.ofSeconds(10);
 
     private final int threads;
+    private final String publications;
 
     /** The {@link System#nanoTime} at which each failure of the last minute began, oldest first. */
     private final Deque<Long> recent = new ArrayDeque<>();
 
     private int diedOfLast;
 
-    ThreadRestartPolicy(int threads) {
+    /** Creates the policy for a router that reads the named Kafka topic {@code publications}. */
+    ThreadRestartPolicy(int threads, String publications) {
+        this.publications = publications;
         this.threads = threads;
     }
 
@@ -40,7 +44,7 @@ final class ThreadRestartPolicy {
      */
     boolean shouldReplace(Throwable cause, long nanos) {
         for (Throwable t = cause; t != null; t = t.getCause()) {
-            if (t instanceof InvalidOffsetException || t instanceof Error) {
+            if ((t instanceof InvalidOffsetException && !isTruncationOfPublications(t)) || t instanceof Error) {
                 return false;
             }
         }
@@ -56,5 +60,14 @@ final class ThreadRestartPolicy {
         }
         diedOfLast++;
         return recent.size() <= CAUSES;
+    }
+
+    /**
+     * Kafka Streams can meet a truncation while it commits, outside the poll in which {@link SkippingConsumer} handles
+     * it. A new thread finds the truncation in its first poll.
+     */
+    private boolean isTruncationOfPublications(Throwable cause) {
+        return cause instanceof LogTruncationException truncated
+                && truncated.partitions().stream().allMatch(each -> each.topic().equals(publications));
     }
 }

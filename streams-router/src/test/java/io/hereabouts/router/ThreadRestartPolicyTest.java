@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -16,7 +17,7 @@ class ThreadRestartPolicyTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private final Throwable cause = new StreamsException("broker went away");
 
-    private final ThreadRestartPolicy restarts = new ThreadRestartPolicy(1);
+    private final ThreadRestartPolicy restarts = new ThreadRestartPolicy(1, "publications");
 
     @Test
     void shouldReplaceAFewAndGiveUpWhenTheyRecur() {
@@ -27,8 +28,18 @@ class ThreadRestartPolicyTest {
     }
 
     @Test
+    void shouldReplaceAThreadThatMeetsATruncationOnlyOfThePublications() {
+        assertThat(restarts.shouldReplace(truncationOf("publications"), 0)).isTrue();
+        assertThat(restarts.shouldReplace(truncationOf("filters"), SECOND)).isFalse();
+    }
+
+    private static Throwable truncationOf(String topic) {
+        return new StreamsException(new LogTruncationException(Map.of(new TopicPartition(topic, 0), 9L), Map.of()));
+    }
+
+    @Test
     void shouldReplaceAllThreadsThatDieOfOneCause() {
-        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(8);
+        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(8, "publications");
         for (int death = 0; death < 3 * 8; death++) {
             assertThat(ofMany.shouldReplace(cause, death)).isTrue();
         }
@@ -37,7 +48,7 @@ class ThreadRestartPolicyTest {
 
     @Test
     void shouldGiveUpWhenOneOfManyThreadsDiesAgainAndAgain() {
-        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(256);
+        ThreadRestartPolicy ofMany = new ThreadRestartPolicy(256, "publications");
         long restarts = IntStream.range(0, 60)
                 .takeWhile(second -> ofMany.shouldReplace(cause, second * SECOND))
                 .count();
