@@ -18,6 +18,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
@@ -132,10 +133,11 @@ record HistoryInput(List<PhysicalEntity> world, List<String[]> positions, List<S
                 .join();
     }
 
-    /** Returns the fixes of each bus. A bus without a fix reports the position 0,0. */
+    /** Returns the fixes of each bus. A bus without a fix reports the position 0,0, and one row is a duplicate. */
     Map<String, List<Fix>> tracks() {
+        Set<List<String>> seen = new HashSet<>();
         return positions.stream()
-                .filter(row -> Double.parseDouble(row[5]) != 0)
+                .filter(row -> Double.parseDouble(row[5]) != 0 && seen.add(List.of(row[0], row[1])))
                 .collect(Collectors.groupingBy(
                         row -> "bus/" + row[0], Collectors.mapping(HistoryInput::fix, Collectors.toList())));
     }

@@ -64,6 +64,12 @@ class NearbyBusesIT {
 
     private final TrackerEvents events = new TrackerEvents();
 
+    /**
+     * The time of all fixes. The tracker compares positions at the same time, so the times of arrival would make the
+     * outcome depend on the speed of this test.
+     */
+    private final String time = Timestamps.format(System.currentTimeMillis());
+
     /** The last fix of each bus, as of the steps that are complete. */
     private final Map<String, BusFix> positions = new HashMap<>();
 
@@ -206,8 +212,8 @@ class NearbyBusesIT {
             }
             positions.put(fix.bus, fix);
             String location = "geo:" + fix.lat + "," + fix.lon;
-            acks.add(gateway.publishAsync(
-                    MqttPackets.message("buses/gps", AT_LEAST_ONCE, number, "entity", fix.bus, "location", location)));
+            acks.add(gateway.publishAsync(MqttPackets.message(
+                    "buses/gps", AT_LEAST_ONCE, number, "entity", fix.bus, "location", location, "event-time", time)));
         }
         acks.forEach(CompletableFuture::join);
         awaitUpdates(updates + step.size());

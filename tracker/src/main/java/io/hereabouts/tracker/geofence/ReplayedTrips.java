@@ -48,6 +48,10 @@ public final class ReplayedTrips {
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
         var unused = trip.apply(reported, topic);
+        if (before != null) {
+            // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
+            trips.set(index, recorded(before));
+        }
         SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false));
         changed = true;
         return true;
@@ -95,9 +99,13 @@ public final class ReplayedTrips {
                 return trip;
             }
             trip.getTracks().forEach(track -> visits.exitInHistory(track, trip.getFix()));
-            return new ReplayedTrip(
-                    trip.getSince(), trip.getFix(), trip.getFixTopic(), trip.getTracks(), /* recorded= */ true);
+            return recorded(trip);
         });
+    }
+
+    private static ReplayedTrip recorded(ReplayedTrip trip) {
+        return new ReplayedTrip(
+                trip.getSince(), trip.getFix(), trip.getFixTopic(), trip.getTracks(), /* recorded= */ true);
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */

@@ -108,6 +108,18 @@ class ReplayedTripsTest {
     }
 
     @Test
+    void shouldNotShortenAVisitThatTheNextDayHasEnded() throws Exception {
+        replay("", "2024-05-01", ROAD, DEPOT);
+        replay("", "2024-05-02", DEPOT, ROAD);
+
+        van();
+
+        assertThat(tracker.eventRecords())
+                .map(Publication::getTopic)
+                .noneMatch(topic -> topic.startsWith(TrackerTopics.VISITS));
+    }
+
+    @Test
     void shouldLeaveTheLiveVanWhereItIsAlsoIfTheReplayIsNewer() throws Exception {
         tracker.publish("van/7", tracker.fix(DEPOT, 52.5));
         EntityState parked = van();
