@@ -226,11 +226,12 @@ class TrackerIT {
     }
 
     /**
-     * Publishes a random walk, in which some fixes are late and some are inaccurate. No dwell timer elapses, because
-     * the event times are multiples of 30 s, and the last fix is far from all geofences.
+     * Publishes a random walk, in which some fixes are old duplicates and some are inaccurate. No dwell timer elapses,
+     * because the event times are multiples of 30 s, and the last fix is far from all geofences.
      */
     private void walk(String walker) {
         List<CompletableFuture<?>> acks = new ArrayList<>();
+        List<Mqtt5Publish> sent = new ArrayList<>();
         long time = 1_700_000_000_000L;
         double lon = 13.405;
         double lat = 52.505;
@@ -241,9 +242,12 @@ class TrackerIT {
             time += 30_000L * (random.nextInt(10) == 0 ? 14 : 1 + random.nextInt(3));
             String location =
                     String.format(Locale.ROOT, "geo:%.7f,%.7f;u=%d", lat, lon, random.nextInt(8) == 0 ? 200 : 5);
-            String dated = Timestamps.format(random.nextInt(12) == 0 ? time - 210_000 : time);
-            acks.add(gateway.publishAsync(MqttPackets.message(
-                    "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", location, "event-time", dated)));
+            String dated = Timestamps.format(time);
+            Mqtt5Publish fix = MqttPackets.message(
+                    "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", location, "event-time", dated);
+            // Other late fixes would differ, because only the tracker reports their events.
+            sent.add(random.nextInt(12) == 0 && step > 10 ? sent.get(0) : fix);
+            acks.add(gateway.publishAsync(sent.get(step)));
         }
         acks.forEach(CompletableFuture::join);
         String ended = Timestamps.format(time + 600_000);

@@ -239,6 +239,14 @@ public final class EntityAlarms {
         update(track, present, gaps);
     }
 
+    /** Returns whether the last live message that a rule has tested on a topic name had this device time. */
+    public boolean hasTestedAt(String topic, long time) {
+        int hash = AlarmTopics.hashOf(topic);
+        return tracks.values().stream()
+                .flatMap(track -> track.getTopics().stream())
+                .anyMatch(tested -> tested.getHash() == hash && tested.getDeviceTime() == time);
+    }
+
     /** Applies a replayed message, after its fix has been applied to the replayed trips. */
     public void applyReplayed(MessageContent message) {
         for (Alarm alarm : byName.values()) {

@@ -169,15 +169,18 @@ public final class EntityTrack {
     private boolean isDuplicate(Report report) {
         Reading reading = report.reading();
         Fix fix = report.fix();
-        if (!reading.isLive() || !reading.hasDeviceTime() || !silence.isEntityLive()) {
+        if (!reading.isLive() || !reading.hasDeviceTime()) {
             return false;
         }
         for (StatePayload stored : payloads) {
             if (stored.getTime() == reading.time() && stored.getTopic().equals(report.topic())) {
+                // The stored payload can come from a replay, so the live trip or an alarm must have seen it too.
                 return stored.getPayload() != null
                         && Reading.contentOf(stored.getPayload())
                                 == Reading.contentOf(report.publication().getPayload())
-                        && (fix == null || GeofenceVisits.stateAfter(null, fix).equals(live.fix()));
+                        && (fix == null
+                                ? alarms.hasTestedAt(report.topic(), reading.time())
+                                : GeofenceVisits.stateAfter(null, fix).equals(live.fix()));
             }
         }
         return false;

@@ -210,6 +210,21 @@ class MixedMessagesTest {
     }
 
     @Test
+    void shouldNotTakeALiveReadingForADuplicateOfAReplayedOne() throws Exception {
+        tracker.publish(
+                "box/7",
+                reading(0, "rear", 15)
+                        .setEdge("")
+                        .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT))));
+        assertThat(events()).hasSize(1);
+
+        send(-1, "rear", 4);
+        send(0, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 0");
+    }
+
+    @Test
     void shouldReportAnAlarmInABufferOnceAndLeaveThePresentAlone() throws Exception {
         send(0, "rear", 4);
         send(20, "rear", 4);
