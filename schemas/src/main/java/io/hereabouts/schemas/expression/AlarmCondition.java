@@ -70,6 +70,12 @@ public final class AlarmCondition {
         return readsGeofence;
     }
 
+    /** Returns whether the expression reads the topic name but not the payload, so that the topic name is the value. */
+    public boolean readsTopicAsValue() {
+        return compiled.identifiers().contains("topic")
+                && Collections.disjoint(compiled.identifiers(), Set.of("payload", "text"));
+    }
+
     /**
      * Returns whether this condition concerns another kind of message than the other condition does. That is so if it
      * reads the topic name, or only fields of the payload that the other condition does not read.

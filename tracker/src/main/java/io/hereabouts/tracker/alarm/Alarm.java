@@ -74,9 +74,12 @@ public final class Alarm {
         return rule;
     }
 
-    /** Returns whether {@code clear} waits for another kind of message, such as an acknowledgment. */
-    boolean clearsFromAnyTopic() {
-        return clearsFromAnyTopic;
+    /**
+     * Returns whether a message on any topic name can end the alarm. That is so if {@code clear} waits for another kind
+     * of message, such as an acknowledgment, or if {@code raise} tests only the topic name.
+     */
+    boolean clearsFromAnyTopic(boolean isRaised) {
+        return isRaised && clear != null ? clearsFromAnyTopic : rule.raise().readsTopicAsValue();
     }
 
     /**

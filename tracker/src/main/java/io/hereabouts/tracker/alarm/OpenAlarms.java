@@ -73,7 +73,7 @@ final class OpenAlarms {
             boolean mayRaise) {
         OpenAlarm open = byGeofence.get(visit == null ? NONE : visit.getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
-        List<Integer> holders = open == null || (isRaised && alarm.clearsFromAnyTopic())
+        List<Integer> holders = open == null || alarm.clearsFromAnyTopic(isRaised)
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
         boolean isHolder = holders.remove((Integer) topics.current());

@@ -183,6 +183,15 @@ class MixedMessagesTest {
     }
 
     @Test
+    void shouldClearAtOnceIfTheTopicNameIsTheValue() throws Exception {
+        tracker.useRules("alarms: {open: {raise: \"topic.endsWith('/open')\"}}");
+        send(0, "open", 0);
+        send(1, "closed", 0);
+
+        assertThat(events()).containsExactly("raised 0", "cleared 1");
+    }
+
+    @Test
     void shouldKeepTheSensorsOfAReplayApartToo() throws Exception {
         for (int minute = -9; minute < 0; minute++) {
             Publication.Builder reading = reading(minute, minute % 2 == 0 ? "front" : "rear", minute % 2 == 0 ? 4 : 15);
