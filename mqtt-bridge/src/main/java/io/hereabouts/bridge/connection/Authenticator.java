@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates clients against the security file. It also disconnects a client when its token expires, or when a
@@ -60,6 +61,11 @@ final class Authenticator {
         return access.check(credentials, transport.address())
                 .completeOnTimeout(Denied.BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenCompose(this::awaitQuota);
+    }
+
+    /** Returns the current rate quota of an authenticated client's user, or null if that user has no limit. */
+    RateQuotas.@Nullable Quota rateQuotaOf(Client client) {
+        return quotas.of(client.user(), access.rateLimit(client.admission().orElseThrow()));
     }
 
     /** Delays a user whose closed connections have exceeded its rate limit, or refuses it if the delay is too long. */
@@ -110,7 +116,7 @@ final class Authenticator {
                 connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "the client's ACL has changed, connect again");
             } else {
                 client.currentAcl().set(acl);
-                connection.updateRateLimit(quotas);
+                connection.limitRate(rateQuotaOf(client));
             }
         }
     }

@@ -4,7 +4,6 @@ import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
-import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -34,7 +33,6 @@ final class Connection implements ClientConnection, Transport.Listener {
     private final Consumer<Connection> onOpen;
     private final Acceptor acceptor;
     private final SessionService sessions;
-    private final Security security;
     private final Refusals refusals;
     private final Executor loop;
     private final InstantSource clock;
@@ -50,7 +48,6 @@ final class Connection implements ClientConnection, Transport.Listener {
             Consumer<Connection> onOpen,
             Acceptor acceptor,
             SessionService sessions,
-            Security security,
             Refusals refusals,
             Executor loop,
             InstantSource clock) {
@@ -61,7 +58,6 @@ final class Connection implements ClientConnection, Transport.Listener {
         this.onOpen = onOpen;
         this.acceptor = acceptor;
         this.sessions = sessions;
-        this.security = security;
         this.refusals = refusals;
         this.loop = loop;
         this.clock = clock;
@@ -76,11 +72,8 @@ final class Connection implements ClientConnection, Transport.Listener {
         onClose.add(task);
     }
 
-    /** Applies the client's current rate limit. */
-    void updateRateLimit(RateQuotas quotas) {
-        transport.limitRate(quotas.of(
-                client.user(),
-                security.access().orElseThrow().rateLimit(client.admission().orElseThrow())));
+    void limitRate(RateQuotas.@Nullable Quota quota) {
+        transport.limitRate(quota);
     }
 
     @Override

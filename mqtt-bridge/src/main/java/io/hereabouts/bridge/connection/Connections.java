@@ -34,6 +34,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +72,11 @@ public final class Connections implements AutoCloseable {
 
     /** The threads that parse wills and subscriptions. On an event loop, that work would delay other clients. */
     private final ExecutorService parsers;
+
+    /** The threads that split lists. They are not the parsers, so that a long list does not delay a CONNECT. */
+    private final ExecutorService splitters;
+
+    private final DerivedPublications derived;
 
     /**
      * Creates the service, and a pool of threads that parse wills and subscriptions.
@@ -106,11 +114,36 @@ public final class Connections implements AutoCloseable {
         this.parsers = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
         health.watchThread("the pool that parses subscriptions", parsers);
+        this.splitters = splitterPool(config);
+        this.derived = new DerivedPublications(
+                splitters,
+                publishing.backpressure(),
+                client -> authenticator
+                        .map(present -> present.rateQuotaOf(client))
+                        .orElse(null),
+                config.names(),
+                devices.problems(),
+                refusals,
+                metrics);
+    }
+
+    /** The pool discards tasks after its shutdown, because backpressure may still give a list its turn then. */
+    private static ExecutorService splitterPool(EdgeConfig config) {
+        int threads = Runtime.getRuntime().availableProcessors();
+        return new ThreadPoolExecutor(
+                threads,
+                threads,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named(config.clientId("splitter")),
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     @Override
     public void close() {
         parsers.shutdownNow();
+        splitters.shutdownNow();
     }
 
     /**
@@ -182,7 +215,6 @@ public final class Connections implements AutoCloseable {
                 this::open,
                 (sessionPresent, received) -> accept(client, transport, location, will, sessionPresent, received),
                 sessions,
-                security,
                 refusals,
                 loop,
                 clock);
@@ -305,7 +337,7 @@ public final class Connections implements AutoCloseable {
         var quota = new PublishQuota(openQuota(client), config.names());
         var publisher = publishing.backpressure().open(client.chargedUser());
         PublishIntake publishes = new InboundPublishes(
-                client, transport, publisher, reader, publishing, received, location, quota, refusals);
+                client, transport, publisher, reader, publishing, received, location, quota, derived, refusals);
         if (client.isFieldEdge()) {
             publishes = new UplinkIntake(
                     client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, quota, refusals);

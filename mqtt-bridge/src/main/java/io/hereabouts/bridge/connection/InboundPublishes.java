@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.connection;
 
+import io.hereabouts.bridge.connection.DerivedPublications.Progress;
+import io.hereabouts.bridge.connection.PublicationReader.Authorized;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
@@ -7,6 +9,8 @@ import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the PUBLISH packets of one connection, and writes them to Kafka. Confined to the connection's event loop. */
+/**
+ * Checks the PUBLISH packets of one connection, and writes them to Kafka. Called on the connection's event loop. While
+ * {@link DerivedPublications} works on a message, it uses this object from its own threads, and later messages wait.
+ */
 final class InboundPublishes implements PublishIntake {
 
     private static final Logger LOG = LoggerFactory.getLogger(InboundPublishes.class);
@@ -28,6 +35,8 @@ final class InboundPublishes implements PublishIntake {
      */
     private static final String BRIDGE_STATE = "$SYS/broker/connection/";
 
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
     private final Client client;
     private final PublicationReader reader;
     private final Publishing publishing;
@@ -37,6 +46,10 @@ final class InboundPublishes implements PublishIntake {
     private final Refusals refusals;
     private final Transport transport;
     private final Backpressure.Publisher publisher;
+    private final DerivedPublications derived;
+
+    /** Completes when all messages so far, and the publications derived from them, have been passed to the producer. */
+    private CompletableFuture<?> sent = DONE;
 
     InboundPublishes(
             Client client,
@@ -47,6 +60,7 @@ final class InboundPublishes implements PublishIntake {
             ReceivedPublishes received,
             ConnectionLocation location,
             PublishQuota quota,
+            DerivedPublications derived,
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
@@ -56,60 +70,118 @@ final class InboundPublishes implements PublishIntake {
         this.received = received;
         this.location = location;
         this.quota = quota;
+        this.derived = derived;
         this.refusals = refusals;
     }
 
     @Override
     public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
-        if (message.qos() == 2) {
-            received.forgetIfReused(packetId, message.checksum());
-            Optional<CompletableFuture<Void>> original = received.duplicate(packetId);
-            if (original.isPresent()) {
-                return original.get();
+        if (sent.isDone()) {
+            Progress progress = process(packetId, message);
+            sent = progress.sent();
+            if (!sent.isDone()) {
+                publisher.pauseUntil(sent.thenRun(() -> {}));
             }
+            return progress.stored();
         }
-        if (message.topic().startsWith(BRIDGE_STATE)) {
-            return CompletableFuture.completedFuture(null);
+        // Only the last packets of a closed connection ignore the pause. Their session may be gone when their turn
+        // comes, so a packet id of QoS 2 can no longer be recorded. The client has no acknowledgement, and resends.
+        if (message.qos() == 2) {
+            return CompletableFuture.failedFuture(new CancellationException("the connection has closed"));
         }
+        CompletableFuture<Progress> later = sent.thenApply(done -> process(packetId, message));
+        sent = later.thenCompose(Progress::sent);
+        return later.thenCompose(Progress::stored);
+    }
+
+    @Override
+    public boolean isDeriving() {
+        return !sent.isDone();
+    }
+
+    private Progress process(int packetId, ApplicationMessage message) {
         try {
-            return message.topic().equals(ConnectionLocation.TOPIC)
-                    ? reportLocation(message)
-                    : publish(packetId, message);
+            if (message.topic().startsWith(BRIDGE_STATE)) {
+                return new Progress(DONE, DONE);
+            }
+            Optional<CompletableFuture<Void>> earlier = earlierWrite(packetId, message);
+            if (message.topic().equals(ConnectionLocation.TOPIC)) {
+                return new Progress(DONE, earlier.isPresent() ? earlier.get() : reportLocation(message));
+            }
+            PublishRule.Match rule = reader.matchRule(client, message);
+            CompletableFuture<Void> stored = earlier.isPresent() ? earlier.get() : publish(packetId, message, rule);
+            // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
+            return rule == null || !rule.derives()
+                    ? new Progress(DONE, stored)
+                    : derived.publish(client, message, rule, quota, this::publishDerived)
+                            .after(stored);
         } catch (RefusedException e) {
-            return refuse(packetId, message.qos(), e);
+            return new Progress(DONE, refuse(packetId, message.qos(), e));
         } catch (RuntimeException | LinkageError e) {
             LOG.error("Failed to process a PUBLISH from client {}", client.id(), e);
-            return refuse(packetId, message.qos(), new RefusedException(Reason.BUG, "internal error"));
+            return new Progress(
+                    DONE, refuse(packetId, message.qos(), new RefusedException(Reason.BUG, "internal error")));
         }
     }
 
-    private CompletableFuture<Void> publish(int packetId, ApplicationMessage message) throws RefusedException {
-        PublicationReader.Authorized authorized = charged(message, () -> reader.authorize(client, message));
-        String key = authorized.key();
+    /** Returns the write of the original PUBLISH if this one is a duplicate of QoS 2. */
+    private Optional<CompletableFuture<Void>> earlierWrite(int packetId, ApplicationMessage message) {
+        if (message.qos() < 2) {
+            return Optional.empty();
+        }
+        received.forgetIfReused(packetId, message.checksum());
+        return received.duplicate(packetId);
+    }
+
+    private CompletableFuture<Void> publish(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule)
+            throws RefusedException {
+        Authorized authorized = rule == null
+                ? reader.authorize(client, message, rule)
+                : quota.applyRule(message, () -> reader.authorize(client, message, rule));
         if (authorized.isReplayed()) {
             publisher.pauseUntil(publishing.replayPermit());
         } else {
-            location.recordEntity(key);
+            location.recordEntity(authorized.key());
         }
         publishing.checkAvailable(message.qos());
         Optional<String> geofence = message.properties().first(reader.names().geofence());
         if (geofence.isPresent()) {
             quota.parseGeofence(geofence.get());
         }
-        Placement own = charged(message, () -> reader.placement(authorized));
-        Placement placement = own.withFallbackLocation(fallbackLocation(authorized));
-        Publication publication = charged(message, () -> reader.record(authorized, placement));
-        publishing.checkRetained(client.chargedUser(), key, publication);
-        if (own.location() == null || !authorized.isAboutPublisher()) {
-            return write(packetId, message, key, publication);
-        }
-        CompletableFuture<Void> moved = location.move(own.location());
-        return write(packetId, message, key, publication).thenCompose(stored -> moved);
+        return place(authorized, publication -> {
+            publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
+            return write(packetId, message, authorized.key(), publication);
+        });
     }
 
-    /** Runs a step that can evaluate a publish rule. Without any rule, the step is too cheap to be measured. */
-    private <T> T charged(ApplicationMessage message, PublishQuota.Step<T> step) throws RefusedException {
-        return reader.hasRules() ? quota.applyRule(message, step) : step.run();
+    /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
+    private CompletableFuture<Void> publishDerived(ApplicationMessage message, Metadata metadata)
+            throws RefusedException {
+        Authorized authorized = reader.authorize(client, message, metadata);
+        String key = authorized.key();
+        if (!authorized.isReplayed()) {
+            location.recordEntity(key);
+        }
+        return place(
+                authorized,
+                publication ->
+                        write(0, message, key, publishing.retainedIfItFits(client.chargedUser(), key, publication)));
+    }
+
+    private interface Write {
+        CompletableFuture<Void> of(Publication publication) throws RefusedException;
+    }
+
+    /** Gives a message its location and writes it. If the location is that of the publisher, the client moves too. */
+    private CompletableFuture<Void> place(Authorized authorized, Write write) throws RefusedException {
+        Placement own = reader.placement(authorized);
+        Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
+        CompletableFuture<Void> stored = write.of(publication);
+        if (own.location() == null || !authorized.isAboutPublisher()) {
+            return stored;
+        }
+        CompletableFuture<Void> moved = location.move(own.location());
+        return stored.thenCompose(done -> moved);
     }
 
     /**
@@ -120,8 +192,8 @@ final class InboundPublishes implements PublishIntake {
      * <p>If a device rule has rejected the message's position, the result is null. Otherwise a vehicle would seem to
      * jump to the fallback location whenever it loses its GPS fix.
      */
-    private @Nullable ReportedLocation fallbackLocation(PublicationReader.Authorized authorized) {
-        if (authorized.rule() != null && authorized.rule().hasRejectedPosition()) {
+    private @Nullable ReportedLocation fallbackLocation(Authorized authorized) {
+        if (authorized.ofRule().hasRejectedPosition()) {
             return null;
         }
         Location ofEntity = publishing.points().of(authorized.key());

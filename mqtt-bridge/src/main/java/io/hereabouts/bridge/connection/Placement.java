@@ -12,7 +12,6 @@ import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +26,12 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
     /**
      * Parses the location and the geofence in the user properties of a PUBLISH or a will.
      *
-     * @param ofRule supplies the location if the message has no user property {@code location}
+     * @param ofRule the location to use if the message has no user property {@code location}
      */
-    static Placement read(
-            UserProperties properties, UserPropertyNames names, Supplier<@Nullable ReportedLocation> ofRule)
+    static Placement read(UserProperties properties, UserPropertyNames names, @Nullable ReportedLocation ofRule)
             throws RefusedException {
         ReportedLocation sent = location(properties, names);
-        ReportedLocation location = sent == null ? ofRule.get() : sent;
+        ReportedLocation location = sent == null ? ofRule : sent;
         OptionalLong time = eventTime(properties, names);
         String geofence = only(properties, names.geofence(), Reason.GEOFENCE);
         try {

@@ -17,6 +17,7 @@ import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -43,22 +44,17 @@ final class PublicationReader {
      * A message that has passed authorization.
      *
      * @param key the message's key in the Kafka topic {@code publications}
-     * @param rule the device rule that matches the message; null if none does
+     * @param ofRule what the message's device rule has read
      * @param isReplayed whether the message is marked as replayed history
      */
-    record Authorized(
-            Client client,
-            ApplicationMessage message,
-            String key,
-            PublishRule.@Nullable Match rule,
-            boolean isReplayed) {
+    record Authorized(Client client, ApplicationMessage message, String key, Metadata ofRule, boolean isReplayed) {
 
         /**
          * Returns whether the message describes the publishing client as it is now, and not an entity or history. A
          * message whose device rule extracts an entity id never does, even if that id is missing from the message.
          */
         boolean isAboutPublisher() {
-            return !isReplayed && !Keys.isEntity(key) && (rule == null || !rule.isAboutEntity());
+            return !isReplayed && !Keys.isEntity(key) && !ofRule.isAboutEntity();
         }
     }
 
@@ -101,29 +97,50 @@ final class PublicationReader {
     /**
      * Validates the topic name, determines the entity from the user property or a device rule, and checks the ACL.
      *
+     * @param rule the result of {@link #matchRule}
      * @throws RefusedException if the message is invalid, or if the client may not publish it
      */
-    Authorized authorize(Client client, ApplicationMessage message) throws RefusedException {
-        return authorize(client, message, /* isWill= */ false);
-    }
-
-    private Authorized authorize(Client client, ApplicationMessage message, boolean isWill) throws RefusedException {
-        String topic = message.topic();
-        PublishRules.checkTopicNames(topic, message.responseTopic());
-        PublishRule.Match rule = matchRule(client, message);
-        List<String> sent = message.properties().values(names.entity());
-        EntityId ofRule = rule == null || !sent.isEmpty() ? null : rule.entity(this::countMissing);
-        if (sent.isEmpty() && ofRule == null && !isWill && (rule == null || rule.isAboutEntity())) {
+    Authorized authorize(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule)
+            throws RefusedException {
+        PublishRules.checkTopicNames(message.topic(), message.responseTopic());
+        Metadata ofRule = rule == null ? Metadata.NONE : rule.metadata();
+        if (ofRule.entity() == null
+                && (rule == null || ofRule.isAboutEntity())
+                && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
+        return authorize(client, message, ofRule);
+    }
+
+    /** Authorizes a message with a valid topic name, whose rule has been evaluated already. */
+    Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule) throws RefusedException {
+        String topic = message.topic();
+        List<String> sent = message.properties().values(names.entity());
+        countMissing(message, ofRule);
+        EntityId entity = sent.isEmpty() ? ofRule.entity() : null;
         String key = publishing
                 .rules()
                 .keyOf(
                         client.id(),
                         topic,
-                        ofRule == null ? sent : List.of(ofRule.value()),
-                        entity -> security.mayPublish(client.acl(), topic, entity));
-        return new Authorized(client, message, key, rule, Placement.isReplayed(message.properties(), names));
+                        entity == null ? sent : List.of(entity.value()),
+                        about -> security.mayPublish(client.acl(), topic, about));
+        return new Authorized(client, message, key, ofRule, Placement.isReplayed(message.properties(), names));
+    }
+
+    /** Counts the values that a rule has not found, unless the message has the user property in their place. */
+    private void countMissing(ApplicationMessage message, Metadata ofRule) {
+        for (String value : ofRule.problems().keySet()) {
+            String property =
+                    switch (value) {
+                        case "entity" -> names.entity();
+                        case "time" -> names.eventTime();
+                        default -> names.location();
+                    };
+            if (message.properties().first(property).isEmpty()) {
+                metrics.deviceValueMissing(value);
+            }
+        }
     }
 
     /**
@@ -139,10 +156,6 @@ final class PublicationReader {
         }
     }
 
-    boolean hasRules() {
-        return !devices.current().publish().isEmpty();
-    }
-
     private static boolean hasGrantOn(Client client, String topic) {
         return client.acl().map(acl -> acl.hasPublishGrantOn(topic)).orElse(true);
     }
@@ -151,7 +164,7 @@ final class PublicationReader {
      * Returns the device rule that matches the message, or null. A rule may parse the payload, so no rule is tried
      * unless the client has a grant to publish to the topic name.
      */
-    private PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
+    PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
         DeviceRules rules = devices.current();
         if (rules.publish().isEmpty() || !hasGrantOn(client, message.topic())) {
             return null;
@@ -165,30 +178,21 @@ final class PublicationReader {
      * the message's device rule may supply the location.
      */
     Placement placement(Authorized authorized) throws RefusedException {
-        PublishRule.Match rule = authorized.rule();
         Placement placement = Placement.read(
-                authorized.message().properties(),
-                names,
-                () -> rule == null ? null : rule.location(this::countMissing));
+                authorized.message().properties(), names, authorized.ofRule().location());
         if (placement.location() != null) {
             authorized.client().checkMayReportLocation();
         }
         return placement;
     }
 
-    private void countMissing(String value, String reason) {
-        metrics.deviceValueMissing(value);
-    }
-
     /** Creates the Kafka record of a PUBLISH. Its publication id cannot be predicted from earlier ids. */
     Publication record(Authorized authorized, Placement placement) {
         Publication publication = recordAsReceived(authorized, placement);
         // The location of a device rule carries the rule's time. Without that location, a user property must carry it.
-        PublishRule.Match rule = authorized.rule();
-        if (rule != null
-                && !placement.byRule()
+        if (!placement.byRule()
                 && authorized.message().properties().first(names.eventTime()).isEmpty()) {
-            rule.timeWithoutLocation(this::countMissing).ifPresent(time -> publication
+            authorized.ofRule().time().ifPresent(time -> publication
                     .getUserProperties()
                     .add(new UserProperty(names.eventTime(), Timestamps.format(time))));
         }
@@ -247,7 +251,9 @@ final class PublicationReader {
         if (topic.equals(ConnectionLocation.TOPIC) || topic.startsWith("$SYS/")) {
             return null;
         }
-        Authorized authorized = authorize(client, will.message(), /* isWill= */ true);
+        PublishRules.checkTopicNames(topic, will.message().responseTopic());
+        PublishRule.Match rule = matchRule(client, will.message());
+        Authorized authorized = authorize(client, will.message(), rule == null ? Metadata.NONE : rule.metadata());
         String key = authorized.key();
         Publication publication = publishing.points().locate(key, recordAsReceived(authorized, placement(authorized)));
         publishing.checkRetained(client.chargedUser(), key, publication);

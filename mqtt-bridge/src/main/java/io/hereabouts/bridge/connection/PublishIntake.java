@@ -19,6 +19,11 @@ public interface PublishIntake {
      */
     CompletableFuture<Void> received(int packetId, ApplicationMessage message);
 
+    /** Returns whether publications that a rule derives from a PUBLISH still wait to be passed to the producer. */
+    default boolean isDeriving() {
+        return false;
+    }
+
     /** Counts a PUBLISH of QoS 0 that is not passed to {@link #received}, because the connection is closing. */
     void dropped();
 

@@ -9,8 +9,8 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 
 /**
  * Limits the CPU time that one publisher may cause by the geofences of its messages, and by the publish rules that read
- * them. Every edge that receives a message parses its geofence again, so the quota protects those edges too. Confined
- * to the connection's event loop.
+ * them. Every edge that receives a message parses its geofence again, so the quota protects those edges too. Only one
+ * thread at a time may use it.
  */
 final class PublishQuota {
 

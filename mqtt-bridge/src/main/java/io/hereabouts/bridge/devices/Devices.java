@@ -17,6 +17,8 @@ public final class Devices {
     private final Optional<RulesFollower> stored;
     private final Optional<WatchedFile<RuleSet>> file;
 
+    private final RuleProblems problems = new RuleProblems();
+
     private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file) {
         this.stored = stored;
         this.file = file;
@@ -63,6 +65,10 @@ public final class Devices {
             return stored.get().current().rules().devices();
         }
         return file.isPresent() ? file.get().content().devices() : DeviceRules.NONE;
+    }
+
+    public RuleProblems problems() {
+        return problems;
     }
 
     /** Returns the topic names of the trackers' events. Empty on a field edge, which does not know their rules. */

@@ -193,7 +193,7 @@ public final class UnrecognizedMessages {
         }
         List<String> reasons = new ArrayList<>();
         if (!sample.isCut()) {
-            var unused = match.entity((value, reason) -> reasons.add(reason));
+            Optional.ofNullable(match.metadata().missing().get("entity")).ifPresent(reasons::add);
         } else if (match.isAboutEntity() && sample.time() > rulesChangedAt) {
             // An excerpt cannot show whether a rule works, but these same rules have failed on the whole payload.
             reasons.add("the payload is too large to find out why");

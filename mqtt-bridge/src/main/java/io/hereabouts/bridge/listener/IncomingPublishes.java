@@ -193,8 +193,12 @@ final class IncomingPublishes {
         Unanswered oldest = unanswered.peek();
         timer = null;
         if (oldest != null && !oldest.stored().isDone() && writer.isOpen()) {
-            long left =
-                    oldest.receivedAtNanos() + timeout.toNanos() - loop.ticker().nanoTime();
+            // Derived publications wait for quotas and backpressure. If the client resent, they would only wait longer.
+            long left = intake.isDeriving()
+                    ? timeout.toNanos()
+                    : oldest.receivedAtNanos()
+                            + timeout.toNanos()
+                            - loop.ticker().nanoTime();
             if (left > 0) {
                 timer = loop.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
             } else {

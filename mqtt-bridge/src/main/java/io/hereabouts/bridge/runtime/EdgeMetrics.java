@@ -255,6 +255,11 @@ public final class EdgeMetrics {
         count("hereabouts.edge.devices.missing", "value", value);
     }
 
+    /** Counts items, or whole payloads, from which a publish rule has derived no publication. */
+    public void itemsLeftOut(int items) {
+        counter("hereabouts.edge.devices.skipped", "", "", "", "").increment(items);
+    }
+
     /**
      * Counts the outcome of a will.
      *

@@ -1,22 +1,23 @@
 package io.hereabouts.schemas.expression;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.cel.common.types.CelKind;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
-import java.nio.ByteBuffer;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
- * A CEL expression in a device rule, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
- * {@code clientid}, {@code username}, {@code payload} (the payload as JSON) and {@code text} (the payload as a string).
- * The language and its limits are those of a {@link ContentFilter}. Immutable and thread-safe.
+ * A CEL expression in a mapping, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
+ * {@code clientid}, {@code username}, {@code payload} (the decoded payload), {@code text} (the payload as a string),
+ * {@code item} (an element of a list in the payload) and {@code kafka} (the key and the timestamp of a Kafka record).
+ * The language is that of a {@link ContentFilter}. Immutable and thread-safe.
  */
 public final class DeviceExpression {
 
@@ -25,20 +26,42 @@ public final class DeviceExpression {
             "clientid", SimpleType.STRING,
             "username", SimpleType.STRING,
             "payload", SimpleType.DYN,
-            "text", SimpleType.STRING);
+            "text", SimpleType.STRING,
+            "item", SimpleType.DYN,
+            "kafka", SimpleType.DYN);
 
     private static final Language CONDITIONS = new Language("a message", VARIABLES, SimpleType.BOOL);
     private static final Language VALUES = new Language("a message", VARIABLES, SimpleType.DYN);
 
-    private static final Set<CelKind> VALUE_KINDS =
+    private static final Set<CelKind> SCALAR_KINDS =
             EnumSet.of(CelKind.DYN, CelKind.STRING, CelKind.INT, CelKind.DOUBLE, CelKind.TIMESTAMP);
 
     private static final Pattern ERROR_PREFIX = Pattern.compile("^evaluation error[^ :]*( at <input>:\\d+)?: ");
 
-    /** Signals that an expression has no result for an MQTT message. The exception's text may quote the payload. */
+    // Work is counted in steps. A step is one pass over one character, and takes at most about 20 ns.
+    private static final int STEPS_PER_VALUE = Language.MAX_SIZE / Language.MAX_VALUES;
+    private static final int STEPS_PER_CHARACTER_OF_SOURCE = 4;
+    private static final int STEPS_PER_FAILURE = 1_000;
+
+    /** Signals that an expression has no result for a message. The exception's text may quote the payload. */
     public static final class FailedException extends Exception {
         private FailedException(String reason) {
             super(reason, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+        }
+    }
+
+    /** The work that all expressions together may do for one message, about 2 s at worst. Not thread-safe. */
+    public static final class Budget {
+        private long steps = 100_000_000;
+
+        /** Returns whether the budget is used up, so that every further evaluation fails. */
+        public boolean isExhausted() {
+            return steps < 0;
+        }
+
+        /** Counts work that takes about as long as one pass over this many characters. */
+        public void charge(long characters) {
+            steps -= characters;
         }
     }
 
@@ -59,87 +82,65 @@ public final class DeviceExpression {
         return new DeviceExpression(expression, CONDITIONS);
     }
 
-    /**
-     * Compiles an expression whose result is a string, a number or a timestamp.
-     *
-     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
-     */
+    /** Compiles an expression with a result of any type. Throws like {@link #condition}. */
     public static DeviceExpression value(String expression) {
-        DeviceExpression value = new DeviceExpression(expression, VALUES);
+        return new DeviceExpression(expression, VALUES);
+    }
+
+    /** Compiles an expression whose result is a string, a number or a timestamp. Throws like {@link #condition}. */
+    public static DeviceExpression scalar(String expression) {
+        DeviceExpression value = value(expression);
         CelType type = value.compiled.resultType();
-        if (!VALUE_KINDS.contains(type.kind())) {
+        if (!SCALAR_KINDS.contains(type.kind())) {
             throw new IllegalArgumentException(
                     "column 1: expected a string, a number or a timestamp but found '" + type.name() + "'");
         }
         return value;
     }
 
+    /** Returns the names of the variables that the expression reads. */
+    public Set<String> variables() {
+        return compiled.identifiers().stream().filter(VARIABLES::containsKey).collect(Collectors.toSet());
+    }
+
+    /** Returns the constant keys that the expression reads from {@code payload}. A test with {@code has} reads none. */
+    public Set<String> payloadKeys() {
+        return compiled.keysRead("payload");
+    }
+
     /**
-     * Evaluates the expression. A result that comes from the payload can have any type of JSON, so callers must check
-     * the type. Scalar results are a {@link Boolean}, {@link String}, {@link Long}, {@link Double} or
-     * {@link java.time.Instant}.
+     * Evaluates the expression. A timestamp becomes a string in the format of RFC 3339, and a number that is not finite
+     * becomes null.
      *
-     * @throws FailedException if, for example, the payload is not JSON or lacks a field
+     * @param variables returns the value of a variable by its name, or a missing node if the variable has no value
+     * @throws FailedException if, for example, the payload lacks a field, or the budget is exhausted
      */
-    public Object evaluate(Input message) throws FailedException {
+    public JsonNode evaluate(Function<String, JsonNode> variables, Budget budget) throws FailedException {
+        long passes = Math.max(1, compiled.passes());
+        JsonValues values = new JsonValues(characters -> {
+            budget.charge(passes * (STEPS_PER_VALUE + characters));
+            if (budget.isExhausted()) {
+                throw new IllegalStateException();
+            }
+        });
+        budget.charge((long) STEPS_PER_CHARACTER_OF_SOURCE * expression.length());
         try {
-            return compiled.program().eval(message::find);
-        } catch (CelEvaluationException e) {
+            return JsonValues.toJson(compiled.program().eval(name -> Optional.of(variables.apply(name))
+                    .filter(value -> !value.isMissingNode())
+                    .map(values::toCel)));
+        } catch (CelEvaluationException | IllegalStateException e) {
+            budget.charge(STEPS_PER_FAILURE);
             throw new FailedException(
-                    message.lacking != null
-                            ? message.lacking
+                    budget.isExhausted()
+                            ? "the rule reads too much of this message"
                             : ERROR_PREFIX
                                     .matcher(String.valueOf(e.getMessage()))
                                     .replaceFirst(""));
-        } finally {
-            message.lacking = null;
         }
     }
 
     @Override
     public String toString() {
         return expression;
-    }
-
-    /** One MQTT message as the input of device expressions. The payload is parsed at most once. Not thread-safe. */
-    public static final class Input {
-
-        private final Variables message;
-        private final ByteBuffer payload;
-        private final String client;
-        private final String user;
-
-        /**
-         * The reason why a variable had no value in the current evaluation. CEL's own error only names the variable.
-         */
-        private @Nullable String lacking;
-
-        /**
-         * Creates the input for one message.
-         *
-         * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed
-         * @param user an empty string if the client has no user name
-         */
-        public Input(String topic, ByteBuffer payload, String client, String user) {
-            this.message = new Variables(topic, "", List.of(), payload);
-            this.payload = payload;
-            this.client = client;
-            this.user = user;
-        }
-
-        private Optional<Object> find(String name) {
-            Optional<Object> value =
-                    switch (name) {
-                        case "clientid" -> Optional.of(client);
-                        case "username" -> Optional.of(user);
-                        default -> message.find(name);
-                    };
-            if (value.isEmpty() && VARIABLES.containsKey(name)) {
-                lacking = payload.remaining() > Language.MAX_SIZE
-                        ? "the payload is larger than 64 KiB"
-                        : "the payload is not JSON, or has too many values";
-            }
-            return value;
-        }
     }
 }

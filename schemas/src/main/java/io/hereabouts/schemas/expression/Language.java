@@ -15,8 +15,10 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
+import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
+import dev.cel.common.values.NullValue;
 import dev.cel.extensions.CelExtensions;
 import dev.cel.extensions.CelStringExtensions;
 import dev.cel.parser.CelStandardMacro;
@@ -232,6 +234,18 @@ final class Language {
                 .addFunctionBindings(CelFunctionBinding.fromOverloads(
                         "contains",
                         CelFunctionBinding.from("contains_string", String.class, String.class, Substrings::contains)));
+        cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                        "lookup",
+                        CelOverloadDecl.newGlobalOverload(
+                                "lookup",
+                                SimpleType.DYN,
+                                ListType.create(SimpleType.DYN),
+                                SimpleType.STRING,
+                                SimpleType.DYN)))
+                .addFunctionBindings(CelFunctionBinding.from(
+                        "lookup",
+                        List.of(List.class, String.class, Object.class),
+                        arguments -> lookup((List<?>) arguments[0], (String) arguments[1], arguments[2])));
         ARITHMETIC.forEach((operator, function) -> cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                         operator,
                         CelOverloadDecl.newGlobalOverload(
@@ -251,6 +265,18 @@ final class Language {
                                 Double.class,
                                 (a, b) -> function.apply(a.doubleValue(), b)))));
         return cel;
+    }
+
+    /** Returns the first object of a list whose member {@code key} is this string, number or Boolean; or else null. */
+    private static Object lookup(List<?> list, String key, Object value) {
+        Object wanted = value instanceof Number number ? (Object) number.doubleValue() : value;
+        boolean isScalar = wanted instanceof String || wanted instanceof Double || wanted instanceof Boolean;
+        for (Object element : isScalar ? list : List.of()) {
+            if (element instanceof Map<?, ?> object && wanted.equals(object.get(key))) {
+                return object;
+            }
+        }
+        return NullValue.NULL_VALUE;
     }
 
     /**

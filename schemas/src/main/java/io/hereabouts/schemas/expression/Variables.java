@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
-import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.io.IOException;
@@ -42,6 +41,9 @@ final class Variables implements CelVariableResolver {
     }
 
     private static final int MAX_DEPTH = 64;
+
+    /** Reading is not metered, because the size of the whole payload is limited. */
+    private static final JsonValues VALUES = new JsonValues(characters -> {});
 
     private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -147,32 +149,20 @@ final class Variables implements CelVariableResolver {
                     ? JSON.readTree(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining())
                     : JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
             tree = root;
-            return root.isMissingNode()
+            payloadValues = countValues(root);
+            return root.isMissingNode() || payloadValues > MAX_VALUES
                     ? Optional.empty()
-                    : Optional.of(value(root)).filter(parsed -> payloadValues <= MAX_VALUES);
+                    : Optional.of(VALUES.toCel(root));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    /** Converts JSON to CEL values according to the CEL specification, so every number becomes a double. */
-    private Object value(JsonNode node) {
-        payloadValues++;
-        if (node.isObject()) {
-            Map<String, Object> fields = new HashMap<>();
-            node.properties().forEach(field -> fields.put(field.getKey(), value(field.getValue())));
-            return fields;
+    private static int countValues(JsonNode node) {
+        int count = 1;
+        for (JsonNode child : node) {
+            count += countValues(child);
         }
-        if (node.isArray()) {
-            return node.valueStream().map(this::value).toList();
-        }
-        if (node.isNumber()) {
-            // The addition turns -0.0 into 0.0, because CEL's interpreter takes -0.0 to be less than the integer 0.
-            return node.doubleValue() + 0.0;
-        }
-        if (node.isBoolean()) {
-            return node.booleanValue();
-        }
-        return node.isNull() ? NullValue.NULL_VALUE : node.textValue();
+        return count;
     }
 }

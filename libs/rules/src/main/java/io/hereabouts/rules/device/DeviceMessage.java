@@ -1,75 +1,44 @@
 package io.hereabouts.rules.device;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
-import io.hereabouts.schemas.expression.DeviceExpression;
-import java.io.IOException;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A PUBLISH or a will as input for the publish rules. The payload is parsed only when a rule first needs
- * it. Not thread-safe.
+ * A PUBLISH or a will as the input of a publish rule. Immutable, if nobody changes the payload.
+ *
+ * @param client the publisher's client id
+ * @param user the publisher's user name; empty if it has none
+ * @param arrival when the message was received, in milliseconds since 1970
  */
-public final class DeviceMessage {
+public record DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival)
+        implements MappingInput {
 
-    /**
-     * The JSON parser for payloads. Clients choose the field names, so Jackson must not cache them in its shared table.
-     */
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
-
-    final String topic;
-    final String client;
-    final String user;
-    final long arrival;
-    private final ByteBuffer payload;
-    private @Nullable JsonNode json;
-    private DeviceExpression.@Nullable Input variables;
-
-    /**
-     * Creates the input for a message, without parsing its payload.
-     *
-     * @param client the publisher's client id
-     * @param user the publisher's user name; empty if it has none
-     * @param arrival when the message was received, in milliseconds since 1970
-     */
-    public DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival) {
-        this.topic = topic;
-        this.payload = payload;
-        this.client = client;
-        this.user = user;
-        this.arrival = arrival;
-    }
-
-    Object evaluate(DeviceExpression expression) throws MissingValueException {
-        if (variables == null) {
-            variables = new DeviceExpression.Input(topic, payload, client, user);
-        }
-        try {
-            return expression.evaluate(variables);
-        } catch (DeviceExpression.FailedException e) {
-            throw new MissingValueException(expression + " failed: " + e.getMessage());
-        }
+    @Override
+    public JsonNode variable(String name) {
+        return switch (name) {
+            case "topic" -> TextNode.valueOf(topic);
+            case "clientid" -> TextNode.valueOf(client);
+            case "username" -> TextNode.valueOf(user);
+            default -> MissingNode.getInstance();
+        };
     }
 
     /**
-     * Returns the JSON value at the pointer in the payload. Returns a missing node if there is no such value, or if the
-     * payload is not JSON.
+     * When daylight saving time ends, a local time occurs twice, and the occurrence nearer to the message's arrival is
+     * chosen. With a fixed choice, the fixes of one of the two hours would be wrong by an hour.
      */
-    JsonNode at(JsonPointer pointer) {
-        if (json == null) {
-            try {
-                json = JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
-            } catch (IOException e) {
-                json = MissingNode.getInstance();
-            }
-        }
-        return json.at(pointer);
+    @Override
+    public long toMillis(LocalDateTime time, ZoneId zone, @Nullable EntityId entity) {
+        ZonedDateTime zoned = time.atZone(zone);
+        long earlier = zoned.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();
+        long later = zoned.withLaterOffsetAtOverlap().toInstant().toEpochMilli();
+        return Math.abs(later - arrival) < Math.abs(earlier - arrival) ? later : earlier;
     }
 }

@@ -2,7 +2,6 @@ package io.hereabouts.rules.device;
 
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,19 +106,17 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
     /** Reports what the first matching publish rule derives from the message; all null if no rule matches. */
     public RuleReport report(DeviceMessage message) {
         PublishRule.Match match = match(message);
-        Map<String, String> missing = new HashMap<>();
         if (match == null) {
-            return new RuleReport(null, null, null, null, null, missing);
+            return new RuleReport(null, null, null, null, null, Map.of());
         }
-        EntityId entity = match.entity(missing::put);
-        ReportedLocation at = match.location(missing::put);
-        OptionalLong time = at == null ? match.timeWithoutLocation(missing::put) : at.time();
+        Metadata read = match.metadata();
+        ReportedLocation at = read.location();
         return new RuleReport(
                 match.rule(),
-                entity == null ? null : entity.value(),
+                read.entity() == null ? null : read.entity().value(),
                 at == null ? null : at.location().toString(),
                 at == null || at.accuracy() == 0 ? null : at.accuracy(),
-                time.isEmpty() ? null : Timestamps.format(time.getAsLong()),
-                missing);
+                read.time().isEmpty() ? null : Timestamps.format(read.time().getAsLong()),
+                read.problems());
     }
 }

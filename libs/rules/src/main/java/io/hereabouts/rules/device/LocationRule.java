@@ -4,12 +4,13 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.expression.DeviceExpression;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code location} section of a publish rule, which extracts a location from a device's message. Immutable.
+ * The {@code location} section of a mapping, which extracts a location from a device's message. Immutable.
  *
  * @param when the condition that a message must satisfy for its position to be used; null if there is no condition
  */
@@ -19,33 +20,32 @@ record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue la
      * Parses the section. Problems are recorded in {@code written}; after a problem, the result is empty or must not be
      * used.
      */
-    static Optional<LocationRule> read(StrictObject written) {
+    static Optional<LocationRule> read(StrictObject written, Scope scope) {
         written.require("lon", "lat");
-        DeviceExpression when =
-                written.parsed("when", DeviceExpression::condition).orElse(null);
-        RuleValue lon = written.parsed("lon", RuleValue::parse).orElse(null);
-        RuleValue lat = written.parsed("lat", RuleValue::parse).orElse(null);
-        RuleValue accuracy = written.parsed("accuracy", RuleValue::parse).orElse(null);
+        DeviceExpression when = written.parsed("when", scope::condition).orElse(null);
+        RuleValue lon = written.parsed("lon", scope::scalar).orElse(null);
+        RuleValue lat = written.parsed("lat", scope::scalar).orElse(null);
+        RuleValue accuracy = written.parsed("accuracy", scope::scalar).orElse(null);
         written.refuseUnknownKeys();
         return lon == null || lat == null ? Optional.empty() : Optional.of(new LocationRule(when, lon, lat, accuracy));
     }
 
     /**
-     * Extracts the location from a message, without a time. An invalid accuracy is reported to {@code missing} and
+     * Extracts the location from a message, without a time. An invalid accuracy is recorded in {@code missing} and
      * omitted.
      *
      * @throws MissingValueException if {@code when} is not true, or if the message has no valid position
      */
-    ReportedLocation locate(DeviceMessage message, PublishRule.Missing missing) throws MissingValueException {
-        return new ReportedLocation(position(message), metres(message, missing), OptionalLong.empty());
+    ReportedLocation locate(Evaluation evaluation, Map<String, String> missing) throws MissingValueException {
+        return new ReportedLocation(position(evaluation), metres(evaluation, missing), OptionalLong.empty());
     }
 
-    private Location position(DeviceMessage message) throws MissingValueException {
-        if (when != null && !Boolean.TRUE.equals(message.evaluate(when))) {
+    private Location position(Evaluation evaluation) throws MissingValueException {
+        if (when != null && !evaluation.evaluate(when).booleanValue()) {
             throw MissingValueException.rejection("'when' is false: " + when);
         }
-        double x = lon.number(message);
-        double y = lat.number(message);
+        double x = lon.number(evaluation);
+        double y = lat.number(evaluation);
         if (!Location.isValid(x, y)) {
             throw MissingValueException.rejection(
                     "longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
@@ -57,15 +57,15 @@ record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue la
         return position;
     }
 
-    private float metres(DeviceMessage message, PublishRule.Missing missing) {
+    private float metres(Evaluation evaluation, Map<String, String> missing) {
         try {
-            double metres = accuracy == null ? 0 : accuracy.number(message);
+            double metres = accuracy == null ? 0 : accuracy.number(evaluation);
             if (metres < 0) {
                 throw new MissingValueException(accuracy + " is negative");
             }
             return (float) metres;
         } catch (MissingValueException e) {
-            missing.report("accuracy", e.reason());
+            missing.put("accuracy", e.reason());
             return 0;
         }
     }

@@ -1,5 +1,7 @@
 package io.hereabouts.rules.device;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a message lacks a value that a device rule needs. That is common, so the exception has no stack trace.
  */
@@ -19,17 +21,18 @@ final class MissingValueException extends Exception {
     }
 
     private MissingValueException(String reason, boolean isRejection) {
-        super(
-                reason.length() <= MAX_LENGTH ? reason : reason.substring(0, MAX_LENGTH) + "...",
-                null,
-                /* enableSuppression= */ false,
-                /* writableStackTrace= */ false);
+        super(shortened(reason), null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.isRejection = isRejection;
     }
 
     /** Creates the exception for a value that is not absent, but that the rule rejects, such as the position 0,0. */
     static MissingValueException rejection(String reason) {
         return new MissingValueException(reason, /* isRejection= */ true);
+    }
+
+    static String shortened(@Nullable String reason) {
+        String text = String.valueOf(reason);
+        return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...";
     }
 
     boolean isRejection() {

@@ -1,5 +1,6 @@
 package io.hereabouts.rules.device;
 
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.time.DateTimeException;
@@ -7,12 +8,12 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys {@code time}, {@code time-format} and {@code time-zone} of a publish rule, which extract the event time from
+ * The keys {@code time}, {@code time-format} and {@code time-zone} of a mapping, which extract the event time from
  * a message. Immutable.
  */
 record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
@@ -21,7 +22,7 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
      * Parses the three keys. Returns empty if {@code time} is absent or invalid.
      * Problems are recorded in {@code written}.
      */
-    static Optional<TimeRule> read(StrictObject written) {
+    static Optional<TimeRule> read(StrictObject written, Scope scope) {
         TimeFormat format = written.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
         ZoneId zone = written.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
         if (written.has("time-format") || written.has("time-zone")) {
@@ -30,32 +31,27 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
         if (written.has("time-zone") && !format.hasLocalTimes()) {
             written.problem("time-zone", format + " needs none");
         }
-        return written.parsed("time", RuleValue::parse).map(value -> new TimeRule(value, format, zone));
+        return written.parsed("time", scope::scalar).map(value -> new TimeRule(value, format, zone));
     }
 
-    /** Returns the time of a message, in milliseconds since 1970. */
-    long millis(DeviceMessage message) throws MissingValueException {
-        String text = value.text(message).strip();
-        TemporalAccessor time;
+    /** Returns the time of a message about an entity, in milliseconds since 1970. */
+    long millis(Evaluation evaluation, @Nullable EntityId entity) throws MissingValueException {
+        TemporalAccessor time = parse(value.text(evaluation).strip());
         try {
-            time = format.parse(text);
+            return time instanceof LocalDateTime local
+                    ? evaluation.input.toMillis(local, zone, entity)
+                    : ((Instant) time).toEpochMilli();
+        } catch (DateTimeException e) {
+            throw MissingValueException.rejection(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private TemporalAccessor parse(String text) throws MissingValueException {
+        try {
+            return format.parse(text);
         } catch (DateTimeException e) {
             String advice = format == TimeFormat.AUTO ? "; set time-format for other formats" : "";
             throw new MissingValueException(value + " is '" + text + "', expected " + format + advice);
         }
-        return time instanceof LocalDateTime local
-                ? nearest(local.atZone(zone), message.arrival)
-                : ((Instant) time).toEpochMilli();
-    }
-
-    /**
-     * Converts a local time to milliseconds since 1970. When daylight saving time ends, a local time occurs twice, and
-     * the occurrence nearer to the message's arrival is chosen. With a fixed choice, the fixes of one of the two hours
-     * would be wrong by an hour.
-     */
-    private static long nearest(ZonedDateTime time, long arrival) {
-        long earlier = time.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();
-        long later = time.withLaterOffsetAtOverlap().toInstant().toEpochMilli();
-        return Math.abs(later - arrival) < Math.abs(earlier - arrival) ? later : earlier;
     }
 }

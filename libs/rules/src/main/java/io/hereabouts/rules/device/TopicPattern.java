@@ -77,6 +77,11 @@ public final class TopicPattern {
         return List.copyOf(variables);
     }
 
+    /** Returns the names of the wildcards in a text that need not be a valid pattern. */
+    static List<String> namesIn(String text) {
+        return VARIABLE.matcher(text).results().map(found -> found.group(1)).toList();
+    }
+
     /** Returns the index of a variable's value in the result of {@link #match}, or -1 if there is no such variable. */
     int indexOf(String variable) {
         return variables.indexOf(variable);

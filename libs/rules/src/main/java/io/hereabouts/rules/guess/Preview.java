@@ -6,6 +6,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
@@ -51,16 +52,16 @@ public record Preview(
             return new Preview(false, null, null, null, null, null, null, List.of(problem));
         }
         List<String> problems = new ArrayList<>();
-        PublishRule.Missing missing =
-                (value, reason) -> problems.add("The rule reads no " + value + ": " + reason + ".");
-        EntityId entity = match.entity(missing);
-        ReportedLocation fix = match.location(missing);
-        OptionalLong millis = fix == null ? match.timeWithoutLocation(missing) : fix.time();
+        Metadata read = match.metadata();
+        read.problems().forEach((value, reason) -> problems.add("The rule reads no " + value + ": " + reason + "."));
+        EntityId entity = read.entity();
+        ReportedLocation fix = read.location();
+        OptionalLong millis = read.time();
         if (message.truncated() && !problems.isEmpty()) {
             problems.add("Only the beginning of the payload was kept, so the rule may still work on whole messages.");
         }
         String id = entity == null ? null : entity.value();
-        millis.ifPresent(read -> checkTime(Duration.ofMillis(arrival - read), problems));
+        millis.ifPresent(sent -> checkTime(Duration.ofMillis(arrival - sent), problems));
         String time = millis.isEmpty() ? null : Timestamps.format(millis.getAsLong());
         if (fix == null) {
             return new Preview(true, id, null, null, null, null, time, problems);

@@ -80,8 +80,7 @@ class DeviceRulesFuzzTest {
             PublishRule.Match match =
                     rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user", 0));
             if (match != null) {
-                match.entity((value, reason) -> {});
-                match.location((value, reason) -> {});
+                var unused = match.derives() ? match.derive() : match.metadata();
             }
         });
     }

@@ -187,7 +187,7 @@ class DeviceRulesTest {
                     """
         {"pos": "48.1,11.5", "acc": 3000} | 'when' is false: payload.acc < 100
         {"pos": "48.1,11.5"} | payload.acc < 100 failed: key 'acc' is not present in map.
-        offline | payload.acc < 100 failed: the payload is not JSON, or has too many values
+        offline | payload.acc < 100 failed: the payload is not JSON
         {"pos": "48.1", "acc": 5} | payload.pos.split(',')[1] failed: Index out of bounds: 1
         {"pos": "48.1,east", "acc": 5} | payload.pos.split(',')[1] is not a number
         {"pos": "0.0,-0", "acc": 5} | the position is 0,0, which means that the device has no fix

@@ -381,6 +381,11 @@ public final class StrictObject {
         return all;
     }
 
+    /** Returns the keys of this object, in the order of the document. */
+    public List<String> keys() {
+        return node.propertyStream().map(Map.Entry::getKey).toList();
+    }
+
     public String json() {
         return String.valueOf(node);
     }

@@ -1,0 +1,95 @@
+package io.hereabouts.rules.device;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.schemas.expression.DeviceExpression;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state of applying a mapping to one input. The payload is decoded when it is first needed. Not thread-safe. */
+final class Evaluation {
+
+    final MappingInput input;
+
+    /** The values of the named wildcards in the rule's topic pattern. */
+    final List<String> levels;
+
+    final DeviceExpression.Budget budget = new DeviceExpression.Budget();
+
+    /** The current element of {@code each}. */
+    JsonNode item = MissingNode.getInstance();
+
+    /** The bytes that each derived publication will get in addition, such as the user properties of the original. */
+    int addedBytes;
+
+    private final PayloadFormat format;
+    private @Nullable JsonNode payload;
+    private @Nullable JsonNode text;
+    private @Nullable MissingValueException undecodable;
+
+    Evaluation(MappingInput input, List<String> levels, PayloadFormat format) {
+        this.input = input;
+        this.levels = levels;
+        this.format = format;
+    }
+
+    /** Returns the decoded payload, or a missing node if it cannot be decoded. */
+    JsonNode payload() {
+        if (payload == null) {
+            JsonNode given = input.variable("payload");
+            payload = given.isMissingNode() ? decode(input.payload()) : given;
+        }
+        return payload;
+    }
+
+    private JsonNode decode(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        try {
+            JsonNode decoded = format.decode(bytes);
+            if (decoded.isMissingNode()) {
+                throw new MissingValueException("the payload is empty");
+            }
+            return decoded;
+        } catch (MissingValueException e) {
+            undecodable = e;
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Throws if the mapping has needed the decoded payload, and the payload could not be decoded. */
+    void checkDecoded() throws MissingValueException {
+        if (undecodable != null) {
+            throw undecodable;
+        }
+    }
+
+    JsonNode evaluate(DeviceExpression expression) throws MissingValueException {
+        try {
+            return expression.evaluate(this::variable, budget);
+        } catch (DeviceExpression.FailedException e) {
+            Exception cause = undecodable != null && expression.variables().contains("payload") ? undecodable : e;
+            throw new MissingValueException(expression + " failed: " + cause.getMessage());
+        }
+    }
+
+    private JsonNode variable(String name) {
+        return switch (name) {
+            case "payload" -> payload();
+            case "item" -> item;
+            case "text" -> text();
+            default -> input.variable(name);
+        };
+    }
+
+    private JsonNode text() {
+        if (text == null) {
+            text = TextNode.valueOf(
+                    StandardCharsets.UTF_8.decode(input.payload().duplicate()).toString());
+        }
+        return text;
+    }
+}

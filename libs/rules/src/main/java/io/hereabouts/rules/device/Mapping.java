@@ -1,0 +1,334 @@
+package io.hereabouts.rules.device;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.Utf16;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.device.Derivation.Derived;
+import io.hereabouts.rules.device.Derivation.Problem;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that publish rules, replays and sources share. {@code entity}, {@code location} and {@code time} read the
+ * {@link Metadata} of an input. {@code format}, {@code each}, {@code fields} and {@code to} decode the input, split it,
+ * and make new publications of it. The work and the result for one input are bounded. Immutable and thread-safe.
+ */
+public final class Mapping {
+
+    static final int MAX_ITEMS = 10_000;
+    static final int MAX_FIELDS = 128;
+
+    /** The limit on the bytes of all derived publications of one input. */
+    static final int MAX_TOTAL_BYTES = 8 << 20;
+
+    /** The limit on the payload of one derived publication, which must fit into a Kafka record. */
+    static final int MAX_PAYLOAD_BYTES = 1 << 20;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final PayloadFormat format;
+    private final @Nullable RuleValue each;
+    private final Scope.@Nullable Text to;
+    private final Scope.@Nullable Text entity;
+    private final @Nullable LocationRule location;
+    private final @Nullable TimeRule time;
+    private final @Nullable Map<String, RuleValue> fields;
+    private final Set<String> payloadKeys;
+
+    /** Parses the keys. Problems are recorded in {@code written}; after a problem, the mapping must not be used. */
+    Mapping(StrictObject written, Set<String> variables, List<String> wildcards) {
+        Set<String> all = new HashSet<>(variables);
+        all.addAll(List.of("payload", "text"));
+        Scope scope = new Scope(all, wildcards);
+        this.format = PayloadFormat.read(written);
+        this.each = written.parsed("each", scope::value).orElse(null);
+        if (written.has("each")) {
+            scope.declare("item");
+        }
+        this.to = written.parsed("to", text -> scope.template(text, Mapping::topicName))
+                .orElse(null);
+        this.entity = written.parsed("entity", text -> scope.template(text, Mapping::entityId))
+                .orElse(null);
+        Optional<StrictObject> section = written.object("location");
+        this.time = readTime(written, section, scope).orElse(null);
+        this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
+        this.fields = written.limitSize("fields", MAX_FIELDS)
+                .object("fields")
+                .map(names -> readFields(names, scope))
+                .orElse(null);
+        this.payloadKeys = scope.payloadKeys();
+        Stream.of("format", "each", "fields")
+                .filter(key -> written.has(key) && !written.has("to"))
+                .findFirst()
+                .ifPresent(key -> written.problem(
+                        "to", "is missing; '" + key + "' makes new publications, which need a topic name"));
+    }
+
+    /**
+     * Parses the mapping of a replay or a source, which requires {@code to}. Problems are recorded in {@code written};
+     * after a problem, the mapping must not be used. The caller must refuse unknown keys.
+     *
+     * @param variables the variables that the inputs have besides {@code payload} and {@code text}
+     */
+    public static Mapping read(StrictObject written, Set<String> variables) {
+        if (Stream.of("format", "each", "fields").noneMatch(written::has)) {
+            written.require("to");
+        }
+        return new Mapping(written, variables, List.of());
+    }
+
+    /** Reads the keys for the time, which the rules of version 2.0.0 have inside {@code location}. */
+    private static Optional<TimeRule> readTime(StrictObject written, Optional<StrictObject> location, Scope scope) {
+        Optional<TimeRule> inLocation = location.flatMap(keys -> TimeRule.read(keys, scope));
+        if (inLocation.isPresent() && written.has("time")) {
+            written.problem("time", "is also in 'location', expected only one of the two");
+        }
+        return TimeRule.read(written, scope).or(() -> inLocation);
+    }
+
+    private static Map<String, RuleValue> readFields(StrictObject written, Scope scope) {
+        Map<String, RuleValue> fields = new LinkedHashMap<>();
+        for (String name : written.keys()) {
+            written.require(name).parsed(name, scope::value).ifPresent(value -> fields.put(name, value));
+        }
+        return fields;
+    }
+
+    /** Returns the top-level keys of the payload that the mapping reads, which in a file are columns. */
+    public Set<String> payloadKeys() {
+        return payloadKeys;
+    }
+
+    /** Returns whether the mapping has {@code to}. */
+    boolean derives() {
+        return to != null;
+    }
+
+    boolean hasEntity() {
+        return entity != null;
+    }
+
+    /** Returns whether the mapping has {@code each}. */
+    boolean splits() {
+        return each != null;
+    }
+
+    /** Reads the metadata of a whole input. */
+    Metadata metadata(MappingInput input, List<String> levels) {
+        return metadata(new Evaluation(input, levels, format));
+    }
+
+    private Metadata metadata(Evaluation evaluation) {
+        Map<String, String> missing = new LinkedHashMap<>(0);
+        EntityId id = null;
+        try {
+            id = entity == null ? null : entityId(entity.of(evaluation));
+        } catch (MissingValueException | IllegalArgumentException e) {
+            missing.put("entity", MissingValueException.shortened(e.getMessage()));
+        }
+        ReportedLocation at = null;
+        boolean isRejected = false;
+        try {
+            at = location == null ? null : location.locate(evaluation, missing);
+        } catch (MissingValueException e) {
+            isRejected = e.isRejection();
+            missing.put("location", e.reason());
+        }
+        OptionalLong millis = OptionalLong.empty();
+        try {
+            millis = time == null ? millis : OptionalLong.of(time.millis(evaluation, id));
+        } catch (MissingValueException e) {
+            missing.put("time", e.reason());
+        }
+        return new Metadata(id, at == null ? null : at.dated(millis), millis, isRejected, missing);
+    }
+
+    /** Makes the publications of one input. A bad item does not affect the others. */
+    public Derivation derive(MappingInput input) {
+        return derive(input, List.of(), 0);
+    }
+
+    Derivation derive(MappingInput input, List<String> levels, int addedBytes) {
+        Evaluation evaluation = new Evaluation(input, levels, format);
+        evaluation.addedBytes = addedBytes;
+        List<Derived> publications = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>(0);
+        if (each == null) {
+            deriveItem(evaluation, null, publications, problems);
+        } else {
+            deriveItems(evaluation, each, publications, problems);
+        }
+        try {
+            evaluation.checkDecoded();
+        } catch (MissingValueException e) {
+            return new Derivation(List.of(), List.of(new Problem(null, "payload", e.reason(), 1)));
+        }
+        publications.sort(Comparator.comparingLong(one -> one.metadata().time().orElse(Long.MAX_VALUE)));
+        return new Derivation(publications, problems);
+    }
+
+    private void deriveItems(
+            Evaluation evaluation, RuleValue list, List<Derived> publications, List<Problem> problems) {
+        JsonNode items;
+        try {
+            items = list.json(evaluation);
+        } catch (MissingValueException e) {
+            problems.add(new Problem(null, "each", e.reason(), 1));
+            return;
+        }
+        if (!items.isArray()) {
+            problems.add(new Problem(null, "each", list + " is not a list", 1));
+            return;
+        }
+        long bytes = 0;
+        for (int i = 0; i < items.size(); i++) {
+            String excess = i == MAX_ITEMS
+                    ? "a message may have " + MAX_ITEMS + " items"
+                    : bytes > MAX_TOTAL_BYTES
+                            ? "the publications of one message may have " + MAX_TOTAL_BYTES + " bytes"
+                            : evaluation.budget.isExhausted() ? "the rule reads too much of this message" : null;
+            if (excess != null) {
+                problems.add(new Problem(i, "each", excess, items.size() - i));
+                return;
+            }
+            evaluation.item = items.get(i);
+            bytes += deriveItem(evaluation, i, publications, problems);
+        }
+    }
+
+    /** Adds the publication of the current item, or else a problem. Returns the bytes that it has produced. */
+    private int deriveItem(
+            Evaluation evaluation, @Nullable Integer index, List<Derived> publications, List<Problem> problems) {
+        TopicName topic;
+        try {
+            topic = topicName(Objects.requireNonNull(to).of(evaluation));
+        } catch (MissingValueException | IllegalArgumentException e) {
+            problems.add(new Problem(index, "to", MissingValueException.shortened(e.getMessage()), 1));
+            return 0;
+        }
+        Metadata metadata = metadata(evaluation);
+        if (metadata.missing().containsKey("entity")) {
+            problems.add(new Problem(index, "entity", metadata.missing().get("entity"), 1));
+            return 0;
+        }
+        Map<String, String> missingFields = new LinkedHashMap<>(0);
+        LimitedBytes payload = new LimitedBytes(MAX_PAYLOAD_BYTES - evaluation.addedBytes);
+        try {
+            JSON.writeValue(payload, payload(evaluation, missingFields));
+        } catch (IOException e) {
+            problems.add(new Problem(index, "payload", "has more than " + MAX_PAYLOAD_BYTES + " bytes as JSON", 1));
+            return MAX_PAYLOAD_BYTES;
+        }
+        if (evaluation.budget.isExhausted()) {
+            problems.add(new Problem(index, "payload", "the rule reads too much of this message", 1));
+            return 0;
+        }
+        publications.add(
+                new Derived(index, topic, ByteBuffer.wrap(payload.bytes.toByteArray()), metadata, missingFields));
+        return topic.value().length() + payload.bytes.size() + evaluation.addedBytes;
+    }
+
+    private JsonNode payload(Evaluation evaluation, Map<String, String> missing) {
+        if (fields == null) {
+            return each == null ? evaluation.payload() : evaluation.item;
+        }
+        ObjectNode object = JSON.createObjectNode();
+        fields.forEach((name, value) -> {
+            try {
+                object.set(name, value.json(evaluation));
+            } catch (MissingValueException e) {
+                evaluation.budget.charge(e.reason().length());
+                missing.put(name, e.reason());
+            }
+        });
+        return object;
+    }
+
+    /**
+     * Returns the empty publication that clears what the mapping has retained for a topic name. There is none if the
+     * topic name or the entity of the derived publications depends on the payload.
+     */
+    Derivation clear(MappingInput input, List<String> levels) {
+        Evaluation evaluation = new Evaluation(input, levels, format);
+        try {
+            TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
+            EntityId id = entity == null ? null : entityId(entity.of(evaluation));
+            var metadata = new Metadata(id, null, OptionalLong.empty(), false, Map.of());
+            return new Derivation(
+                    List.of(new Derived(null, topic, ByteBuffer.allocate(0), metadata, Map.of())), List.of());
+        } catch (MissingValueException | IllegalArgumentException e) {
+            return new Derivation(List.of(), List.of());
+        }
+    }
+
+    private static EntityId entityId(String text) {
+        EntityId id = EntityId.of(text);
+        requireDeliverable("the entity id", text);
+        return id;
+    }
+
+    private static TopicName topicName(String text) {
+        TopicName name = TopicName.parse(text);
+        if (name.isReserved() || text.startsWith(TopicName.NAMED) || text.equals("hereabouts/location")) {
+            throw new IllegalArgumentException("the topic name '" + name + "' is reserved");
+        }
+        requireDeliverable("the topic name", text);
+        return name;
+    }
+
+    /**
+     * Rejects control characters and Unicode noncharacters. Clients may treat them as a protocol error (MQTT 5.0
+     * §1.5.4), so an edge would not deliver the publication.
+     */
+    private static void requireDeliverable(String what, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            int c = text.codePointAt(i);
+            if (Character.isISOControl(c) || Utf16.isNoncharacter(c)) {
+                throw new IllegalArgumentException(
+                        "%s has the control character or noncharacter U+%04X at index %d".formatted(what, c, i));
+            }
+        }
+    }
+
+    /** Stops the writing of a payload early, because fields and CBOR's references can repeat a large value. */
+    private static final class LimitedBytes extends OutputStream {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private final int limit;
+
+        LimitedBytes(int limit) {
+            this.limit = limit;
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] more, int offset, int length) throws IOException {
+            if (bytes.size() + length > limit) {
+                throw new IOException("the payload is too large");
+            }
+            bytes.write(more, offset, length);
+        }
+    }
+}

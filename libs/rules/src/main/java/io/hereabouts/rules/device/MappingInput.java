@@ -1,0 +1,30 @@
+package io.hereabouts.rules.device;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.entity.EntityId;
+import java.nio.ByteBuffer;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Mapping} reads: an MQTT message, a row of a file, or a Kafka record. */
+public interface MappingInput {
+
+    /** Returns the bytes that the mapping decodes into {@code payload} and {@code text}. They are not changed. */
+    ByteBuffer payload();
+
+    /**
+     * Returns the value of a variable such as {@code topic}, or a missing node if this input has none. An input that is
+     * decoded already may also supply {@code payload}, and the mapping then does not decode the bytes.
+     */
+    JsonNode variable(String name);
+
+    /**
+     * Converts a local time to milliseconds since 1970. Daylight saving time makes some local times ambiguous, and
+     * skips others.
+     *
+     * @param entity the entity that the time belongs to; null if there is none
+     * @throws java.time.DateTimeException if the time is not accepted; the message gives the reason
+     */
+    long toMillis(LocalDateTime time, ZoneId zone, @Nullable EntityId entity);
+}

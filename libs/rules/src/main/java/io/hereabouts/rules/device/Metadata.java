@@ -1,0 +1,48 @@
+package io.hereabouts.rules.device;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entity, the location and the time that a mapping has read from a message, or from one of its items. A value is
+ * absent if the mapping does not define it, or if it is listed in {@code missing}. Immutable.
+ *
+ * @param location the location, which also carries the time
+ * @param time the event time, in milliseconds since 1970
+ * @param hasRejectedPosition whether {@code when} is false, or the position is 0,0 or out of range; false if the
+ *     message merely has no position
+ * @param missing for each value that could not be read, the reason. The keys are {@code entity}, {@code location},
+ *     {@code accuracy} and {@code time}, in this order.
+ */
+public record Metadata(
+        @Nullable EntityId entity,
+        @Nullable ReportedLocation location,
+        OptionalLong time,
+        boolean hasRejectedPosition,
+        Map<String, String> missing) {
+
+    /** The metadata of a message that no rule describes. */
+    public static final Metadata NONE = new Metadata(null, null, OptionalLong.empty(), false, Map.of());
+
+    /**
+     * Returns the entries of {@code missing} that users should hear of. A missing time is omitted if the location is
+     * missing too, because devices also send other kinds of message, with neither a position nor a time.
+     */
+    public Map<String, String> problems() {
+        if (!missing.containsKey("location")) {
+            return missing;
+        }
+        Map<String, String> problems = new LinkedHashMap<>(missing);
+        problems.remove("time");
+        return problems;
+    }
+
+    /** Returns whether the mapping defines an entity id, even if the message lacks a value for that id. */
+    public boolean isAboutEntity() {
+        return entity != null || missing.containsKey("entity");
+    }
+}

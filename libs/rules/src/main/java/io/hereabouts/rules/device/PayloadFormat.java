@@ -1,0 +1,88 @@
+package io.hereabouts.rules.device;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.hereabouts.runtime.settings.StrictObject;
+import java.io.IOException;
+
+/** The key {@code format} of a mapping, which decodes a payload into JSON. Implementations are immutable. */
+interface PayloadFormat {
+
+    int MAX_DEPTH = 64;
+
+    /** The limit on the names, values and brackets of a decoded payload, which bounds its memory. */
+    int MAX_TOKENS = 1_000_000;
+
+    StreamReadConstraints LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(MAX_DEPTH)
+            .maxTokenCount(MAX_TOKENS)
+            .build();
+
+    // Clients choose the field names, so Jackson must not keep them in its shared table.
+    PayloadFormat JSON = ofJackson(
+            "JSON",
+            JsonFactory.builder()
+                    .streamReadConstraints(LIMITS)
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build());
+
+    PayloadFormat CBOR = ofJackson(
+            "CBOR",
+            CBORFactory.builder()
+                    .streamReadConstraints(LIMITS)
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build());
+
+    /**
+     * Decodes a payload that is not empty.
+     *
+     * @throws MissingValueException if the payload does not have this format, or exceeds a limit
+     */
+    JsonNode decode(byte[] payload) throws MissingValueException;
+
+    /** Parses the key {@code format} of a mapping. Problems are recorded in {@code written}. */
+    static PayloadFormat read(StrictObject written) {
+        if (written.hasObjectWith("format", "protobuf")) {
+            StrictObject format = written.object("format").orElseThrow();
+            PayloadFormat read =
+                    format.object("protobuf").flatMap(ProtobufFormat::read).orElse(JSON);
+            format.refuseUnknownKeys();
+            return read;
+        }
+        return written.parsed("format", PayloadFormat::named).orElse(JSON);
+    }
+
+    private static PayloadFormat named(String name) {
+        return switch (name) {
+            case "json" -> JSON;
+            case "cbor" -> CBOR;
+            case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime();
+            default ->
+                throw new IllegalArgumentException(
+                        "expected json, cbor, gtfs-realtime or {protobuf: {descriptor: <base64>, message: <name>}}");
+        };
+    }
+
+    private static PayloadFormat ofJackson(String name, JsonFactory factory) {
+        ObjectMapper mapper = new ObjectMapper(factory).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        return payload -> {
+            try {
+                return mapper.readTree(payload);
+            } catch (StreamConstraintsException e) {
+                throw tooLarge();
+            } catch (IOException e) {
+                throw new MissingValueException("the payload is not " + name);
+            }
+        };
+    }
+
+    static MissingValueException tooLarge() {
+        return new MissingValueException("the payload has more than " + MAX_DEPTH + " levels or " + MAX_TOKENS
+                + " names and values, or a very long name or number");
+    }
+}

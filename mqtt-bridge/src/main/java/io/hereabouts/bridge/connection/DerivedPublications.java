@@ -1,0 +1,256 @@
+package io.hereabouts.bridge.connection;
+
+import io.hereabouts.bridge.devices.RuleProblems;
+import io.hereabouts.bridge.packet.ApplicationMessage;
+import io.hereabouts.bridge.packet.UserProperties;
+import io.hereabouts.bridge.publish.Backpressure;
+import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.SharedBudget;
+import io.hereabouts.rules.device.Derivation;
+import io.hereabouts.rules.device.Derivation.Derived;
+import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes what a rule with {@code to} derives from a message. The derived publications are charged to the user's rate
+ * limit, and wait for {@link Backpressure} like the messages of a connection. A rule with {@code each} runs on a pool
+ * of threads, so that a long list does not delay the other clients of an event loop. The work goes on if the connection
+ * closes, because a client may leave right after a message of QoS 0. Thread-safe; no method blocks.
+ */
+final class DerivedPublications {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DerivedPublications.class);
+
+    /** The memory limit for all messages that are being worked on, and for their derived publications. */
+    private static final long MAX_BYTES = 64L << 20;
+
+    /** The estimated memory of a waiting message, in addition to its content. */
+    private static final int WAITING_BYTES = 512;
+
+    /** The estimated memory of a user property, in addition to its characters. */
+    private static final int PROPERTY_BYTES = 16;
+
+    /**
+     * How far the publications of a PUBLISH have come.
+     *
+     * @param sent completes when the next PUBLISH can no longer overtake them; never fails
+     * @param stored completes when the PUBLISH may be acknowledged; see {@link PublishIntake#received}
+     */
+    record Progress(CompletableFuture<Void> sent, CompletableFuture<Void> stored) {
+
+        Progress after(CompletableFuture<Void> original) {
+            return new Progress(sent, original.thenCompose(done -> stored));
+        }
+    }
+
+    /** Authorizes a derived message and writes it, as if the client had published it. */
+    interface Writer {
+        CompletableFuture<Void> write(ApplicationMessage message, Metadata metadata) throws RefusedException;
+    }
+
+    private final SharedBudget memory = new SharedBudget(MAX_BYTES);
+    private final Executor pool;
+    private final Backpressure backpressure;
+    private final Function<Client, RateQuotas.@Nullable Quota> rateOf;
+    private final UserPropertyNames names;
+    private final RuleProblems problems;
+    private final Refusals refusals;
+    private final EdgeMetrics metrics;
+
+    /** @param rateOf returns the rate quota of a client's user, or null if that user has no limit */
+    DerivedPublications(
+            Executor pool,
+            Backpressure backpressure,
+            Function<Client, RateQuotas.@Nullable Quota> rateOf,
+            UserPropertyNames names,
+            RuleProblems problems,
+            Refusals refusals,
+            EdgeMetrics metrics) {
+        this.pool = pool;
+        this.backpressure = backpressure;
+        this.rateOf = rateOf;
+        this.names = names;
+        this.problems = problems;
+        this.refusals = refusals;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Starts to derive and write the publications of a message. The caller must not use the quota and the writer until
+     * {@link Progress#sent} has completed.
+     */
+    Progress publish(
+            Client client, ApplicationMessage message, PublishRule.Match rule, PublishQuota quota, Writer writer) {
+        Job job = new Job(client, message, rule, quota, writer);
+        if (job.reserveMemory(WAITING_BYTES + message.payload().remaining() + job.propertyBytes)) {
+            job.runOn(rule.splits() ? pool : Runnable::run, job::derive);
+        }
+        return new Progress(job.sent, job.stored);
+    }
+
+    /** The work on one message. Its steps run one after the other, on changing threads. */
+    private final class Job {
+        private final Client client;
+        private final ApplicationMessage original;
+        private final PublishRule.Match rule;
+        private final PublishQuota quota;
+        private final Writer writer;
+        private final int qos;
+        private final int propertyBytes;
+        private final Backpressure.Publisher publisher;
+        private final CompletableFuture<Void> sent = new CompletableFuture<>();
+        private final CompletableFuture<Void> stored = new CompletableFuture<>();
+        private final List<CompletableFuture<Void>> writes = new ArrayList<>();
+        private List<Derived> publications = List.of();
+        private int next;
+        private long reservedBytes;
+
+        Job(Client client, ApplicationMessage original, PublishRule.Match rule, PublishQuota quota, Writer writer) {
+            this.client = client;
+            this.original = original;
+            this.rule = rule;
+            this.quota = quota;
+            this.writer = writer;
+            this.qos = Math.min(1, original.qos());
+            this.propertyBytes = original.properties().all().stream()
+                    .mapToInt(one -> PROPERTY_BYTES
+                            + one.getName().length()
+                            + one.getValue().length())
+                    .sum();
+            this.publisher = backpressure.open(client.chargedUser());
+        }
+
+        void runOn(Executor executor, Runnable step) {
+            executor.execute(() -> {
+                try {
+                    step.run();
+                } catch (RuntimeException | LinkageError e) {
+                    LOG.error("Failed to apply {} to a PUBLISH from client {}", rule.rule(), client.id(), e);
+                    giveUp("internal error");
+                }
+            });
+        }
+
+        boolean reserveMemory(long bytes) {
+            if (!memory.tryAdd(client.chargedUser(), bytes)) {
+                giveUp("too many derived publications are waiting");
+                return false;
+            }
+            reservedBytes += bytes;
+            return true;
+        }
+
+        void derive() {
+            Derivation derivation;
+            try {
+                boolean clears = original.retain() && !original.payload().hasRemaining();
+                derivation = quota.applyRule(original, () -> clears ? rule.clear() : rule.derive(propertyBytes));
+            } catch (RefusedException e) {
+                giveUp(e.getMessage());
+                return;
+            }
+            publications = derivation.publications();
+            long bytes = publications.stream().mapToLong(this::bytesOf).sum();
+            if (!reserveMemory(bytes + (long) WAITING_BYTES * publications.size())) {
+                return;
+            }
+            derivation.problems().forEach(one -> leaveOut(one.index(), one.items(), one.reason()));
+            RateQuotas.Quota rate = rateOf.apply(client);
+            long delay = rate == null ? 0 : rate.nanosUntil(rate.reserve(publications.size(), bytes));
+            if (delay > 0) {
+                runOn(CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, pool), this::write);
+            } else {
+                write();
+            }
+        }
+
+        private long bytesOf(Derived publication) {
+            return (long) publication.topic().value().length()
+                    + publication.payload().remaining()
+                    + propertyBytes;
+        }
+
+        private void write() {
+            for (; next < publications.size(); next++) {
+                Derived publication = publications.get(next);
+                if (!publisher.tryAcquire(bytesOf(publication))) {
+                    publisher.awaitTurn(bytesOf(publication), () -> runOn(pool, this::write));
+                    return;
+                }
+                try {
+                    writes.add(writer.write(toMessage(publication), publication.metadata()));
+                } catch (RefusedException e) {
+                    refusals.count(
+                            client, "publish", e.reason().tag(), e.reason().code(), e.getMessage());
+                    leaveOut(publication.index(), 1, e.getMessage());
+                }
+            }
+            var unused = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((done, failure) -> {
+                        if (failure == null) {
+                            stored.complete(null);
+                        } else {
+                            stored.completeExceptionally(failure);
+                        }
+                    });
+            finish();
+        }
+
+        /** Copies the user properties of the original, except those that would override what the rule has read. */
+        private ApplicationMessage toMessage(Derived publication) {
+            Metadata read = publication.metadata();
+            var properties = new UserProperties(original.properties().all().stream()
+                    .filter(one -> read.entity() == null || !one.getName().equals(names.entity()))
+                    .filter(one -> read.location() == null || !one.getName().equals(names.location()))
+                    .filter(one -> read.time().isEmpty() || !one.getName().equals(names.eventTime()))
+                    .toList());
+            return new ApplicationMessage(
+                    publication.topic().value(),
+                    qos,
+                    original.retain(),
+                    publication.payload(),
+                    original.expirySeconds(),
+                    /* payloadFormat= */ 1,
+                    "application/json",
+                    /* responseTopic= */ null,
+                    /* correlationData= */ null,
+                    properties);
+        }
+
+        private void leaveOut(@Nullable Integer index, int items, String reason) {
+            metrics.itemsLeftOut(items);
+            problems.add(rule.pattern(), original.topic(), client.id(), index, items, reason);
+        }
+
+        /** Ends the work without an acknowledgement, so that the client is disconnected and sends the message again. */
+        private void giveUp(String reason) {
+            if (qos == 0) {
+                metrics.dropped(DropReason.REFUSED, 0);
+                problems.add(rule.pattern(), original.topic(), client.id(), null, 1, reason);
+            }
+            stored.completeExceptionally(new TimeoutException(reason));
+            finish();
+        }
+
+        private void finish() {
+            publisher.close();
+            memory.add(client.chargedUser(), -reservedBytes);
+            reservedBytes = 0;
+            publications = List.of();
+            sent.complete(null);
+        }
+    }
+}

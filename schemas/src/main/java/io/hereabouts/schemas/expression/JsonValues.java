@@ -1,0 +1,138 @@
+package io.hereabouts.schemas.expression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cel.common.values.CelByteString;
+import dev.cel.common.values.NullValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.AbstractList;
+import java.util.AbstractMap;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.RandomAccess;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between JSON and the values of CEL. Objects and arrays become views, so an expression pays only for the
+ * values that it reads. A rule can therefore read one field of a large payload again for each of its items.
+ */
+final class JsonValues {
+
+    /** The magnitude (2^53) from which a double cannot represent every integer. */
+    private static final double FIRST_INEXACT = 0x1p53;
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final IntConsumer onRead;
+
+    /** Creates a converter that calls {@code onRead} for each value that is read, with its number of characters. */
+    JsonValues(IntConsumer onRead) {
+        this.onRead = onRead;
+    }
+
+    /** Converts JSON according to the CEL specification, so every number becomes a double. */
+    Object toCel(JsonNode node) {
+        if (node.isTextual() || node.isBinary()) {
+            String text = node.asText();
+            onRead.accept(text.length());
+            return text;
+        }
+        onRead.accept(0);
+        return switch (node.getNodeType()) {
+            case OBJECT -> new ObjectView(node);
+            case ARRAY -> new ArrayView(node);
+            // The addition turns -0.0 into 0.0, because CEL's interpreter takes -0.0 to be less than the integer 0.
+            case NUMBER -> node.doubleValue() + 0.0;
+            case BOOLEAN -> node.booleanValue();
+            default -> NullValue.NULL_VALUE;
+        };
+    }
+
+    /** Converts a result to JSON. A whole number loses its fraction, and a value that JSON lacks becomes null. */
+    static JsonNode toJson(Object value) {
+        if (value instanceof ObjectView view) {
+            return view.node;
+        } else if (value instanceof ArrayView view) {
+            return view.node;
+        } else if (value instanceof Map<?, ?> map) {
+            ObjectNode object = NODES.objectNode();
+            map.forEach((key, member) -> object.set(key.toString(), toJson(member)));
+            return object;
+        } else if (value instanceof List<?> list) {
+            ArrayNode array = NODES.arrayNode();
+            list.forEach(element -> array.add(toJson(element)));
+            return array;
+        }
+        return scalarToJson(value);
+    }
+
+    private static JsonNode scalarToJson(Object value) {
+        if (value instanceof Double number && (number % 1 != 0 || Math.abs(number) >= FIRST_INEXACT)) {
+            return Double.isFinite(number) ? NODES.numberNode(number) : NODES.nullNode();
+        } else if (value instanceof Number number) {
+            return NODES.numberNode(number.longValue());
+        } else if (value instanceof Boolean flag) {
+            return NODES.booleanNode(flag);
+        } else if (value instanceof CelByteString bytes) {
+            return NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        } else if (value instanceof String || value instanceof Instant || value instanceof Duration) {
+            return NODES.textNode(value.toString());
+        }
+        return NODES.nullNode();
+    }
+
+    private final class ObjectView extends AbstractMap<String, Object> {
+        private final JsonNode node;
+
+        ObjectView(JsonNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public @Nullable Object get(Object key) {
+            return containsKey(key) ? toCel(node.get((String) key)) : null;
+        }
+
+        @Override
+        public boolean containsKey(Object key) {
+            return key instanceof String name && node.has(name);
+        }
+
+        @Override
+        public int size() {
+            return node.size();
+        }
+
+        @Override
+        public Set<Entry<String, Object>> entrySet() {
+            Map<String, Object> members = new LinkedHashMap<>();
+            node.forEachEntry((name, member) -> members.put(name, toCel(member)));
+            return members.entrySet();
+        }
+    }
+
+    private final class ArrayView extends AbstractList<Object> implements RandomAccess {
+        private final JsonNode node;
+
+        ArrayView(JsonNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public Object get(int index) {
+            return toCel(node.path(index));
+        }
+
+        @Override
+        public int size() {
+            return node.size();
+        }
+    }
+}
