@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             TrackerBenchmark.class,
             DevicesBenchmark.class,
             RecordingBenchmark.class,
+            ListsBenchmark.class,
             FleetBenchmark.class,
             SessionsBenchmark.class,
             RestartBenchmark.class,

@@ -1,0 +1,220 @@
+package io.hereabouts.rules.device;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.transit.realtime.GtfsRealtime.FeedMessage;
+import io.hereabouts.rules.device.Derivation.Derived;
+import io.hereabouts.rules.device.Derivation.Problem;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DerivationTest {
+
+    private static final String BIKES =
+            """
+            each: /bikes
+            to: 'bikes/{item.id}'
+            entity: 'bike/{item.id}'
+            location: {lon: item.lon, lat: item.lat}
+            time: payload.base + item.t
+            fields: {range: item.range, free: '!item.reserved', city: /city}
+            """;
+
+    private static PublishRule.Match match(String keys, byte[] payload) throws InvalidDocumentException {
+        return Objects.requireNonNull(PublishRule.parse("topic: 'in/{id}'\n" + keys)
+                .match(new DeviceMessage("in/7", ByteBuffer.wrap(payload), "c1", "ann", 0)));
+    }
+
+    private static Derivation derive(String keys, String payload) throws InvalidDocumentException {
+        return match(keys, payload.getBytes(UTF_8)).derive();
+    }
+
+    private static List<String> payloads(Derivation derivation) {
+        return derivation.publications().stream()
+                .map(one -> UTF_8.decode(one.payload().duplicate()).toString())
+                .toList();
+    }
+
+    private static String bikes(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"id\":\"b%d\",\"lon\":13.4,\"lat\":52.5,\"t\":1,\"range\":5,\"reserved\":false}"
+                        .formatted(i))
+                .collect(Collectors.joining(",", "{\"base\":1700000000,\"city\":\"Berlin\",\"bikes\":[", "]}"));
+    }
+
+    @Test
+    void shouldPublishEachItemInTheOrderOfTimesAndLeaveOutOnlyTheBadOnes() throws Exception {
+        Derivation derivation = derive(
+                BIKES,
+                """
+                {"base": 1700000000, "city": "Berlin", "bikes": [
+                  {"id": "a", "lon": 13.5, "lat": 52.5, "t": 20, "range": 4100, "reserved": false},
+                  {"lon": 13.4, "lat": 52.5, "t": 15},
+                  {"id": "a+", "t": 15},
+                  {"id": "a", "t": 10, "range": null}]}""");
+
+        assertThat(payloads(derivation))
+                .containsExactly("{\"city\":\"Berlin\"}", "{\"range\":4100,\"free\":true,\"city\":\"Berlin\"}");
+        Derived newest = derivation.publications().get(1);
+        assertThat(newest.topic().value()).isEqualTo("bikes/a");
+        assertThat(newest.metadata().entity()).hasToString("bike/a");
+        assertThat(newest.metadata().time()).hasValue(1_700_000_020_000L);
+        assertThat(newest.metadata().location().location().lon()).isEqualTo(13.5);
+        assertThat(derivation.publications().get(0).missingFields()).containsOnlyKeys("range", "free");
+        assertThat(derivation.problems()).map(Problem::index).containsExactly(1, 2);
+    }
+
+    @Test
+    void shouldSplitAFeedOf5000VehiclesWhoseItemsReadTheWholePayload() throws Exception {
+        Derivation derivation = derive(BIKES.replace("/bikes", "payload.bikes"), bikes(5_000));
+
+        assertThat(derivation.problems()).isEmpty();
+        assertThat(derivation.publications())
+                .hasSize(5_000)
+                .allMatch(one -> one.metadata().time().isPresent());
+    }
+
+    @Test
+    void shouldReportTheItemsBeyondEachLimit() throws Exception {
+        assertThat(derive(BIKES, bikes(10_005)).problems())
+                .containsExactly(new Problem(10_000, "each", "a message may have 10000 items", 5));
+
+        String large = "{\"big\":\"" + "x".repeat(500_000) + "\",\"list\":[" + "1,".repeat(99) + "1]}";
+        Derivation copies = derive("each: /list\nto: out\nfields: {copy: /big}", large);
+        assertThat(copies.publications()).hasSize(17);
+        assertThat(copies.problems()).singleElement().matches(one -> one.items() == 83);
+
+        Derivation quadratic =
+                derive("each: /bikes\nto: out\nfields: {other: \"lookup(payload.bikes, 'id', 'none')\"}", bikes(5_000));
+        assertThat(quadratic.problems()).last().matches(one -> one.reason().contains("reads too much"));
+    }
+
+    @Test
+    void shouldKeepTheExactNumbersOfAnItemByDefault() throws Exception {
+        assertThat(payloads(derive("each: payload\nto: out", "[{\"imei\":1234567890123456789}, 5]")))
+                .containsExactly("{\"imei\":1234567890123456789}", "5");
+    }
+
+    @Test
+    void shouldLookUpAnObjectInAList() throws Exception {
+        String keys =
+                """
+                to: 'air/{id}'
+                fields:
+                  pm10: "double(lookup(payload.values, 'type', 'P1').value)"
+                  second: "lookup(payload.values, 'n', 2).type"
+                  absent: "lookup(payload.values, 'type', 'P9').value"
+                  tested: "lookup(payload.values, 'type', 'P9') == null"
+                """;
+
+        assertThat(payloads(derive(
+                        keys, "{\"values\":[7,{\"type\":\"P2\",\"n\":2},{\"type\":\"P1\",\"value\":\"41.50\"}]}")))
+                .containsExactly("{\"pm10\":41.5,\"second\":\"P2\",\"tested\":true}");
+    }
+
+    @Test
+    void shouldDecodeThePayloadOnlyIfTheRuleReadsIt() throws Exception {
+        assertThat(payloads(derive("to: out\nfields: {knots: \"double(text.split(',')[1])\"}", "$RMC,4.1")))
+                .containsExactly("{\"knots\":4.1}");
+        assertThat(derive("to: out\nfields: {knots: /knots}", "$RMC,4.1"))
+                .isEqualTo(
+                        new Derivation(List.of(), List.of(new Problem(null, "payload", "the payload is not JSON", 1))));
+    }
+
+    @Test
+    void shouldDecodeCborWithIntegerKeys() throws Exception {
+        byte[] senml = HexFormat.of().parseHex("81a300636c6f6e02fb402440000000000008420102");
+
+        assertThat(payloads(match("format: cbor\nto: out", senml).derive()))
+                .containsExactly("[{\"0\":\"lon\",\"2\":10.125,\"8\":\"AQI=\"}]");
+    }
+
+    @Test
+    void shouldDecodeProtobufWithTheDefaultsThatASenderOmits() throws Exception {
+        byte[] report = Protos.report(
+                "serial_number: 18446744073709551615 speed: 52.1 door: OPEN raw: 'ab' levels: [-1, 2] parts {}"
+                        + " tags {key: 'k' value: 'v'}");
+
+        assertThat(payloads(match(Protos.format(Protos.descriptorSet()) + "\nto: out", report)
+                        .derive()))
+                .containsExactly(
+                        "{\"serial_number\":18446744073709551615,\"speed\":52.1,\"door\":\"OPEN\",\"raw\":\"YWI=\","
+                                + "\"levels\":[-1,2],\"parts\":[{\"serial_number\":0,\"speed\":0.0,\"door\":\"CLOSED\","
+                                + "\"raw\":\"\",\"levels\":[],\"parts\":[],\"tags\":{}}],\"tags\":{\"k\":\"v\"}}");
+    }
+
+    @Test
+    void shouldSplitAGtfsRealtimeFeedOf5000Vehicles() throws Exception {
+        FeedMessage.Builder feed = FeedMessage.newBuilder();
+        feed.getHeaderBuilder().setGtfsRealtimeVersion("2.0").setTimestamp(1_700_000_000);
+        for (int i = 0; i < 5_000; i++) {
+            var vehicle = feed.addEntityBuilder().setId("e" + i).getVehicleBuilder();
+            vehicle.getTripBuilder().setTripId("t" + i).setRouteId("9");
+            vehicle.getVehicleBuilder().setId("v" + i);
+            vehicle.getPositionBuilder().setLongitude(13.4f).setLatitude(52.5f);
+        }
+        String keys =
+                """
+                format: gtfs-realtime
+                each: /entity
+                to: 'buses/{item.vehicle.vehicle.id}'
+                location: {lon: item.vehicle.position.longitude, lat: item.vehicle.position.latitude}
+                time: payload.header.timestamp
+                """;
+
+        assertThat(match(keys, feed.build().toByteArray()).derive().publications())
+                .hasSize(5_000)
+                .allMatch(one -> one.metadata().location().location().lon() == 13.4);
+    }
+
+    @Test
+    void shouldClearOnlyWhatDoesNotDependOnThePayload() throws Exception {
+        assertThat(payloads(
+                        match("to: 'out/{id}'\nfields: {a: /a}", new byte[0]).clear()))
+                .containsExactly("");
+        assertThat(match(BIKES, new byte[0]).clear()).isEqualTo(new Derivation(List.of(), List.of()));
+    }
+
+    @Test
+    void shouldDeriveNothingForAReservedTopicName() throws Exception {
+        assertThat(derive("each: payload\nto: '{item}'", "[\"$SYS/x\", \"hereabouts/location\", \"a\\u0001\", \"ok\"]")
+                        .publications())
+                .map(one -> one.topic().value())
+                .containsExactly("ok");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "each: /list | to: is missing; 'each' makes new publications",
+                "to: 'a/{item.id}' | 'item' has no value here, because it is an element of 'each'",
+                "entity: '{kafka.key}' | 'kafka' has no value here",
+                "to: 'a/#' | to:",
+                "to: '$a' | is reserved",
+                "to: a\\nformat: xml | expected json, cbor, gtfs-realtime",
+                "to: a\\nfields: {a: 'payload.'} | fields.a: expected a JSON Pointer",
+                "to: a\\nformat: {protobuf: {descriptor: '!', message: A}} | protoc --include_imports",
+            })
+    void shouldRefuseAnInvalidRule(String keys, String expected) {
+        assertThatThrownBy(() -> derive(keys.replace("\\n", "\n"), "{}")).hasMessageContaining(expected);
+    }
+
+    @Test
+    void shouldListTheMessagesOfADescriptorThatLacksTheNamedOne() {
+        String format = Protos.format(Protos.descriptorSet()).replace("acme.Report", "Report");
+
+        assertThatThrownBy(() -> derive(format + "\nto: out", "")).hasMessageContaining("[acme.Report,");
+    }
+}

@@ -1,0 +1,135 @@
+package io.hereabouts.rules.device;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.code_intelligence.jazzer.mutation.annotation.NotNull;
+import com.code_intelligence.jazzer.mutation.annotation.WithLength;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.testkit.fuzz.InputLimits;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Fuzzes the decoding and the splitting of payloads. Each takes bounded time and memory, and has a bounded result. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class MappingFuzzTest {
+
+    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(5), 1L << 30);
+    private static final int MAX_PAYLOAD = 1_800_000;
+
+    private static byte[] hex(String digits) {
+        return HexFormat.of().parseHex(digits);
+    }
+
+    static Stream<Arguments> cborSeeds() {
+        return Stream.of(
+                        "81a300636c6f6e02fb402440000000000008420102",
+                        "81".repeat(MAX_PAYLOAD),
+                        "9f" + "a0".repeat(MAX_PAYLOAD - 2) + "ff",
+                        "9f" + "a0".repeat(400_000) + "ff",
+                        // Lengths that the payload does not have.
+                        "9b7fffffffffffffff",
+                        "5a7ffffff0",
+                        "7a7ffffff0",
+                        // A bignum of a megabyte, a decimal fraction with a huge exponent, and a chain of tags.
+                        "81c25a000f4240" + "ff".repeat(1_000_000),
+                        "81c4821a7fffff0001",
+                        "c6".repeat(MAX_PAYLOAD - 1) + "01",
+                        // References to one long string.
+                        "d901009f7a0007a120" + "78".repeat(500_000) + "d81900".repeat(300_000) + "ff",
+                        "d901009f5a0007a120" + "78".repeat(500_000) + "d81900".repeat(300_000) + "ff")
+                .map(digits -> arguments((Object) hex(digits)));
+    }
+
+    @MethodSource("cborSeeds")
+    @FuzzTest(maxDuration = "10m")
+    void shouldDecodeCborWithinLimits(byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
+        check("format: cbor\nto: 'out/{/0}'\ntime: /0", payload);
+        check("format: cbor\nto: out\neach: payload\nlocation: {lon: item, lat: /0}", payload);
+    }
+
+    static Stream<Arguments> protobufSeeds() {
+        byte[] descriptors = Protos.descriptorSet();
+        byte[] nested = {};
+        for (int depth = 0; depth < 63; depth++) {
+            nested = hex("32%02x".formatted(nested.length) + HexFormat.of().formatHex(nested));
+        }
+        return Stream.of(
+                arguments(descriptors, Protos.report("speed: nan parts {tags {key: 'k'}} levels: [1, 2]")),
+                arguments(descriptors, nested),
+                arguments(descriptors, hex("3200".repeat(MAX_PAYLOAD / 2))),
+                arguments(descriptors, hex("3200".repeat(60_000))),
+                arguments(descriptors, hex("2aa0f736" + "01".repeat(900_000))),
+                arguments(descriptors, hex("7b".repeat(MAX_PAYLOAD))),
+                arguments(descriptors, hex("7800".repeat(MAX_PAYLOAD / 2))),
+                arguments(descriptors, hex("32ffffffff0f")),
+                arguments(descriptors, hex("18e707")),
+                arguments(hex("0a00".repeat(60_000)), hex("")),
+                arguments(hex("0a031a0178"), hex("")));
+    }
+
+    @MethodSource("protobufSeeds")
+    @FuzzTest(maxDuration = "10m")
+    void shouldRefuseADescriptorOrDecodeProtobufWithinLimits(
+            byte @NotNull @WithLength(max = 200_000) [] descriptors,
+            byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
+        check(Protos.format(descriptors) + "\nto: out\neach: /parts", payload);
+        check("format: gtfs-realtime\nto: out\neach: /entity", payload);
+    }
+
+    static Stream<Arguments> eachSeeds() {
+        String list = "\"list\":[" + "1,".repeat(20_000) + "1]";
+        String large = "{\"big\":\"" + "x".repeat(900_000) + "\"," + list + "}";
+        String longName = "{\"big\":\"" + "x".repeat(60_000) + "\"," + list + "}";
+        return Stream.of(
+                        new String[] {"each: /list\nto: out\nfields: {a: /big, b: /big}", large},
+                        new String[] {"each: /list\nto: out\nfields: {a: /big}", large},
+                        new String[] {"each: /list\nto: '{/big}'", large},
+                        new String[] {"each: /list\nto: '{/big}'", longName},
+                        new String[] {"each: /list\nto: out\nentity: '{/big}'", longName},
+                        new String[] {"each: /list\nto: out\ntime: /big\nlocation: {lon: /big, lat: /big}", large},
+                        new String[] {"each: /list\nto: out\nfields: {a: 'payload.list == payload.list'}", large},
+                        new String[] {"each: /list\nto: out\nfields: {a: \"payload.big.matches('(x+)+y')\"}", longName},
+                        new String[] {"each: /list\nto: out\nfields: {a: payload.no, b: 'payload + 1'}", large},
+                        new String[] {"each: \"text.split(',')\"\nto: out", ",".repeat(MAX_PAYLOAD)},
+                        new String[] {"each: payload\nto: 'a/{item.id}'", "[" + "{},".repeat(400_000) + "1]"})
+                .map(seed -> arguments(seed[0], seed[1].getBytes(UTF_8)));
+    }
+
+    @MethodSource("eachSeeds")
+    @FuzzTest(maxDuration = "10m")
+    void shouldRefuseARuleOrSplitWithinLimits(
+            @NotNull String keys, byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
+        check(keys, payload);
+    }
+
+    private static void check(String keys, byte[] payload) {
+        LIMITS.check(() -> {
+            PublishRule rule;
+            try {
+                rule = PublishRule.parse("topic: in\n" + keys);
+            } catch (InvalidDocumentException refused) {
+                return;
+            }
+            PublishRule.Match match =
+                    Objects.requireNonNull(rule.match(new DeviceMessage("in", ByteBuffer.wrap(payload), "c", "u", 0)));
+            if (match.derives()) {
+                Derivation derivation = match.derive();
+                assertThat(derivation.publications().size()).isLessThanOrEqualTo(Mapping.MAX_ITEMS);
+                assertThat(derivation.publications().stream()
+                                .mapToLong(one -> one.payload().remaining()
+                                        + one.topic().value().length())
+                                .sum())
+                        .isLessThan(Mapping.MAX_TOTAL_BYTES + 2 * Mapping.MAX_PAYLOAD_BYTES);
+            }
+        });
+    }
+}

@@ -1,0 +1,234 @@
+package io.hereabouts.system;
+
+import static io.hereabouts.system.FieldStack.QOS_1;
+import static io.hereabouts.system.FieldStack.awaitPayloads;
+import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.process.Command;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how an edge publishes what rules with {@code to} derive. */
+class DerivedPublicationsIT {
+
+    private static final String SECURITY =
+            """
+            users:
+              slow: {password: '%s', roles: [slow]}
+            anonymous: {roles: [feed]}
+            roles:
+              feed:
+                publish:
+                  - {topics: ['feed', 'air/+'], about: anything}
+                  - {topics: ['bikes/#', 'readings/#'], about: {entities: ['bike/*', 'air/*']}}
+                subscribe: [{topics: '#', geofences: true}]
+              slow:
+                publish: [{topics: '#', about: anything}]
+                messages-per-second: 100
+            """;
+
+    private static final String RULES =
+            """
+            publish:
+              - topic: feed
+                each: payload
+                to: 'bikes/{item.id}'
+                entity: '{item.id}'
+                location: {lon: item.lon, lat: item.lat}
+                time: item.t
+                fields: {t: item.t}
+              - {topic: 'air/{id}', to: 'readings/{id}', entity: 'air/{id}', fields: {pm10: double(text)}}
+              - {topic: 'bikes/#', to: 'readings/again', entity: air/again}
+            """;
+
+    @TempDir
+    Path directory;
+
+    private final MeterRegistry metrics = new SimpleMeterRegistry();
+    private final Started started = new Started();
+    private EmbeddedStack stack;
+
+    @BeforeEach
+    void start() throws Exception {
+        TestKafka kafka = started.add(TestKafka.shared());
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
+        Map<String, String> settings = Map.of(
+                "data", directory.resolve("data").toString(),
+                "kafka.bootstrap-servers", kafka.bootstrapServers(),
+                "topics.prefix", kafka.prefix(),
+                "topics.partitions", "2",
+                "mqtt.port", "0",
+                "security.file", security.toString(),
+                "rules.file",
+                        Files.writeString(directory.resolve("rules.yaml"), RULES)
+                                .toString());
+        stack = started.add(EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), metrics));
+    }
+
+    @AfterEach
+    void stop() {
+        started.close();
+    }
+
+    private static String fix(String entity, int second) {
+        return "{\"id\":\"%s\",\"lon\":13.4,\"lat\":52.5,\"t\":%d}".formatted(entity, 1_700_000_000 + second);
+    }
+
+    private static String list(Stream<String> fixes) {
+        return fixes.collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String feedOf(int bikes) {
+        return list(IntStream.range(0, bikes).mapToObj(bike -> fix("bike/" + bike, 0)));
+    }
+
+    private static String payloadAt(int second) {
+        return "{\"t\":" + (1_700_000_000 + second) + "}";
+    }
+
+    @Test
+    void shouldPublishTheAuthorizedItemsOldestFirstAndLeaveTheOriginalAsItIs() {
+        MqttTestClient bikes = subscriber("bikes/#", "geofence", "CIRCLE (13.4 52.5, 100)");
+        MqttTestClient originals = subscriber("feed");
+        String buffer = list(Stream.of(fix("bike/1", 2), fix("tram/1", 1), "{}", fix("bike/1", 0)));
+
+        client().publish("feed", MqttQos.EXACTLY_ONCE, buffer, "trace", "t1");
+
+        assertThat(publicationsInKafka())
+                .as("the rule for bikes/# must not apply")
+                .isEqualTo(3);
+        awaitPayloads(bikes, payloadAt(0), payloadAt(2));
+        Mqtt5Publish first = bikes.received().element();
+        assertThat(first.getTopic()).hasToString("bikes/bike/1");
+        assertThat(Stream.of("entity", "location", "event-time", "trace")
+                        .flatMap(name -> propertyValues(first, name).stream()))
+                .containsExactly("bike/1", "POINT (13.4 52.5)", "2023-11-14T22:13:20Z", "t1");
+        awaitPayloads(originals, buffer);
+        assertThat(propertyValues(originals.received().element(), "entity")).isEmpty();
+        assertThat(metrics.get("hereabouts.edge.devices.skipped").counter().count())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldAcknowledgeAFeedOf5000VehiclesWhenKafkaHasThemAll() {
+        client().publish("feed", QOS_1, feedOf(5_000));
+
+        assertThat(publicationsInKafka()).isEqualTo(5_001);
+    }
+
+    @Test
+    void shouldKeepTheOrderOfListsOfQos0FromAClientThatLeavesAtOnce() throws Exception {
+        MqttTestClient bike = subscriber("bikes/bike/a");
+        String lines = IntStream.range(0, 20)
+                .mapToObj(second -> feedOf(50).replace("[", "[" + fix("bike/a", second) + ","))
+                .collect(Collectors.joining("\n"));
+        Path file = Files.writeString(directory.resolve("lines"), lines);
+
+        Command.run(List.of("sh", "-c", "mosquitto_pub -V 311 -t feed -l -p " + stack.mqttPort() + " < " + file))
+                .requireSuccess();
+
+        awaitPayloads(
+                bike,
+                IntStream.range(0, 20)
+                        .mapToObj(DerivedPublicationsIT::payloadAt)
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void shouldDeriveAgainFromADuplicateOfQos2ButStoreTheOriginalOnce() throws Exception {
+        try (RawMqtt device = new RawMqtt(stack.mqttPort())) {
+            device.connect(new byte[] {'d'}, "slow", "secret", new byte[0]);
+            assertThat(device.reason()).isZero();
+            assertThat(device.publishQos2(1, "feed", "bike/0", feedOf(2))).isZero();
+            assertThat(device.publishAgain(2, 1, "feed", "bike/0", feedOf(2))).isZero();
+        }
+
+        assertThat(publicationsInKafka()).isEqualTo(1 + 2 + 2);
+    }
+
+    @Test
+    void shouldRetainAndClearADerivedPublicationWithItsOriginal() {
+        MqttTestClient live = subscriber("readings/#");
+        MqttTestClient sensor = client();
+
+        sensor.blocking()
+                .publishWith()
+                .topic("air/1")
+                .qos(QOS_1)
+                .retain(true)
+                .payload(new byte[] {'7'})
+                .send();
+        sensor.blocking()
+                .publishWith()
+                .topic("air/2")
+                .qos(QOS_1)
+                .retain(true)
+                .payload(new byte[] {'8'})
+                .send();
+        sensor.blocking().publishWith().topic("air/1").qos(QOS_1).retain(true).send();
+        await().until(() -> live.received().size() == 3);
+
+        MqttTestClient late = subscriber("readings/#");
+        sensor.publish("air/2", QOS_1, "9");
+        awaitPayloads(late, "{\"pm10\":8}", "{\"pm10\":9}");
+    }
+
+    @Test
+    void shouldChargeEachItemToTheRateLimitOfItsUser() {
+        MqttTestClient slow = started.add(MqttTestClient.builder(stack.mqttPort(), "slow")
+                .credentials("slow", "secret")
+                .build()
+                .connect());
+        long begin = System.nanoTime();
+
+        slow.publish("feed", QOS_1, feedOf(400));
+        slow.publish("other", QOS_1, "");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(3));
+    }
+
+    private MqttTestClient client() {
+        return started.add(
+                MqttTestClient.connected(stack.mqttPort(), UUID.randomUUID().toString()));
+    }
+
+    private MqttTestClient subscriber(String topicFilter, String... properties) {
+        MqttTestClient client = client();
+        client.subscribe(topicFilter, QOS_1, properties);
+        return client;
+    }
+
+    private int publicationsInKafka() {
+        AtomicInteger records = new AtomicInteger();
+        TopicReader.readAll(
+                stack.wiring().kafka(), stack.wiring().topics().publications(), record -> records.incrementAndGet());
+        return records.get();
+    }
+}
