@@ -12,22 +12,22 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes what a rule with {@code to} derives from a message. The derived publications are charged to the user's rate
- * limit, and wait for {@link Backpressure} like the messages of a connection. A rule with {@code each} runs on a pool
- * of threads, so that a long list does not delay the other clients of an event loop. The work goes on if the connection
+ * Publishes what a rule with {@code to} derives from a message. The derived publications wait for the user's rate
+ * limit and for {@link Backpressure} like the messages of a connection. A list or a large payload is read on a pool
+ * of threads, so that it does not delay the other clients of an event loop. The work goes on if the connection
  * closes, because a client may leave right after a message of QoS 0. Thread-safe; no method blocks.
  */
 final class DerivedPublications {
@@ -37,6 +37,9 @@ final class DerivedPublications {
     /** The memory limit for all messages that are being worked on, and for their derived publications. */
     private static final long MAX_BYTES = 64L << 20;
 
+    /** The size of the largest payload that is read on an event loop. */
+    private static final int MAX_INLINE_BYTES = 16 << 10;
+
     /** The estimated memory of a waiting message, in addition to its content. */
     private static final int WAITING_BYTES = 512;
 
@@ -44,7 +47,7 @@ final class DerivedPublications {
     private static final int PROPERTY_BYTES = 16;
 
     /**
-     * How far the publications of a PUBLISH have come.
+     * The progress of writing a PUBLISH and its derived publications.
      *
      * @param sent completes when the next PUBLISH can no longer overtake them; never fails
      * @param stored completes when the PUBLISH may be acknowledged; see {@link PublishIntake#received}
@@ -93,10 +96,17 @@ final class DerivedPublications {
      * {@link Progress#sent} has completed.
      */
     Progress publish(
-            Client client, ApplicationMessage message, PublishRule.Match rule, PublishQuota quota, Writer writer) {
-        Job job = new Job(client, message, rule, quota, writer);
+            Client client,
+            Transport transport,
+            ApplicationMessage message,
+            PublishRule.Match rule,
+            PublishQuota quota,
+            Writer writer) {
+        Job job = new Job(client, transport, message, rule, quota, writer);
         if (job.reserveMemory(WAITING_BYTES + message.payload().remaining() + job.propertyBytes)) {
-            job.runOn(rule.splits() ? pool : Runnable::run, job::derive);
+            job.runOn(
+                    rule.splits() || message.payload().remaining() > MAX_INLINE_BYTES ? pool : Runnable::run,
+                    job::derive);
         }
         return new Progress(job.sent, job.stored);
     }
@@ -104,6 +114,7 @@ final class DerivedPublications {
     /** The work on one message. Its steps run one after the other, on changing threads. */
     private final class Job {
         private final Client client;
+        private final Transport transport;
         private final ApplicationMessage original;
         private final PublishRule.Match rule;
         private final PublishQuota quota;
@@ -116,10 +127,21 @@ final class DerivedPublications {
         private final List<CompletableFuture<Void>> writes = new ArrayList<>();
         private List<Derived> publications = List.of();
         private int next;
+
+        /** The index of the last publication that has been charged to the rate limit. */
+        private int charged = -1;
+
         private long reservedBytes;
 
-        Job(Client client, ApplicationMessage original, PublishRule.Match rule, PublishQuota quota, Writer writer) {
+        Job(
+                Client client,
+                Transport transport,
+                ApplicationMessage original,
+                PublishRule.Match rule,
+                PublishQuota quota,
+                Writer writer) {
             this.client = client;
+            this.transport = transport;
             this.original = original;
             this.rule = rule;
             this.quota = quota;
@@ -168,24 +190,22 @@ final class DerivedPublications {
                 return;
             }
             derivation.problems().forEach(one -> leaveOut(one.index(), one.items(), one.reason()));
-            RateQuotas.Quota rate = rateOf.apply(client);
-            long delay = rate == null ? 0 : rate.nanosUntil(rate.reserve(publications.size(), bytes));
-            if (delay > 0) {
-                runOn(CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, pool), this::write);
-            } else {
-                write();
-            }
+            write();
         }
 
-        private long bytesOf(Derived publication) {
-            return (long) publication.topic().value().length()
-                    + publication.payload().remaining()
-                    + propertyBytes;
+        private int bytesOf(Derived publication) {
+            return publication.topic().value().length() + publication.payload().remaining() + propertyBytes;
         }
 
         private void write() {
             for (; next < publications.size(); next++) {
                 Derived publication = publications.get(next);
+                long delay = chargeRate(publication);
+                if (delay > 0) {
+                    publisher.release();
+                    runOn(CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, pool), this::write);
+                    return;
+                }
                 if (!publisher.tryAcquire(bytesOf(publication))) {
                     publisher.awaitTurn(bytesOf(publication), () -> runOn(pool, this::write));
                     return;
@@ -195,6 +215,10 @@ final class DerivedPublications {
                 } catch (RefusedException e) {
                     refusals.count(
                             client, "publish", e.reason().tag(), e.reason().code(), e.getMessage());
+                    if (e.reason().isRetriable()) {
+                        giveUp(e.getMessage());
+                        return;
+                    }
                     leaveOut(publication.index(), 1, e.getMessage());
                 }
             }
@@ -209,12 +233,25 @@ final class DerivedPublications {
             finish();
         }
 
+        /** Charges the next publication to the rate limit, once. Returns the nanoseconds that it has to wait. */
+        private long chargeRate(Derived publication) {
+            RateQuotas.Quota rate = charged == next ? null : rateOf.apply(client);
+            charged = next;
+            if (rate == null) {
+                return 0;
+            }
+            long due = rate.reserve(bytesOf(publication));
+            rate.delayConnectsUntil(due);
+            return rate.nanosUntil(due);
+        }
+
         /** Copies the user properties of the original, except those that would override what the rule has read. */
         private ApplicationMessage toMessage(Derived publication) {
             Metadata read = publication.metadata();
+            boolean ruleHasLocation = read.location() != null || read.missing().containsKey("location");
             var properties = new UserProperties(original.properties().all().stream()
                     .filter(one -> read.entity() == null || !one.getName().equals(names.entity()))
-                    .filter(one -> read.location() == null || !one.getName().equals(names.location()))
+                    .filter(one -> !ruleHasLocation || !one.getName().equals(names.location()))
                     .filter(one -> read.time().isEmpty() || !one.getName().equals(names.eventTime()))
                     .toList());
             return new ApplicationMessage(
@@ -235,13 +272,14 @@ final class DerivedPublications {
             problems.add(rule.pattern(), original.topic(), client.id(), index, items, reason);
         }
 
-        /** Ends the work without an acknowledgement, so that the client is disconnected and sends the message again. */
+        /** Ends the work without an acknowledgement, and disconnects the client so that it sends the message again. */
         private void giveUp(String reason) {
             if (qos == 0) {
                 metrics.dropped(DropReason.REFUSED, 0);
                 problems.add(rule.pattern(), original.topic(), client.id(), null, 1, reason);
             }
-            stored.completeExceptionally(new TimeoutException(reason));
+            transport.disconnect(ReasonCode.QUOTA_EXCEEDED, reason);
+            stored.cancel(false);
             finish();
         }
 

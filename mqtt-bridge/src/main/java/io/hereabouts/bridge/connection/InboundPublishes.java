@@ -49,7 +49,10 @@ final class InboundPublishes implements PublishIntake {
     private final DerivedPublications derived;
 
     /** Completes when all messages so far, and the publications derived from them, have been passed to the producer. */
-    private CompletableFuture<?> sent = DONE;
+    private CompletableFuture<Void> sent = DONE;
+
+    /** The permit of the last replayed publication, for which the next PUBLISH must wait. */
+    private CompletableFuture<Void> replayPermit = DONE;
 
     InboundPublishes(
             Client client,
@@ -79,8 +82,9 @@ final class InboundPublishes implements PublishIntake {
         if (sent.isDone()) {
             Progress progress = process(packetId, message);
             sent = progress.sent();
-            if (!sent.isDone()) {
-                publisher.pauseUntil(sent.thenRun(() -> {}));
+            CompletableFuture<Void> ready = sent.isDone() ? replayPermit : sent.thenCompose(done -> replayPermit);
+            if (!ready.isDone()) {
+                publisher.pauseUntil(ready);
             }
             return progress.stored();
         }
@@ -95,8 +99,8 @@ final class InboundPublishes implements PublishIntake {
     }
 
     @Override
-    public boolean isDeriving() {
-        return !sent.isDone();
+    public CompletableFuture<Void> sent() {
+        return sent;
     }
 
     private Progress process(int packetId, ApplicationMessage message) {
@@ -113,7 +117,7 @@ final class InboundPublishes implements PublishIntake {
             // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
             return rule == null || !rule.derives()
                     ? new Progress(DONE, stored)
-                    : derived.publish(client, message, rule, quota, this::publishDerived)
+                    : derived.publish(client, transport, message, rule, quota, this::publishDerived)
                             .after(stored);
         } catch (RefusedException e) {
             return new Progress(DONE, refuse(packetId, message.qos(), e));
@@ -135,19 +139,9 @@ final class InboundPublishes implements PublishIntake {
 
     private CompletableFuture<Void> publish(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule)
             throws RefusedException {
-        Authorized authorized = rule == null
-                ? reader.authorize(client, message, rule)
-                : quota.applyRule(message, () -> reader.authorize(client, message, rule));
-        if (authorized.isReplayed()) {
-            publisher.pauseUntil(publishing.replayPermit());
-        } else {
-            location.recordEntity(authorized.key());
-        }
-        publishing.checkAvailable(message.qos());
-        Optional<String> geofence = message.properties().first(reader.names().geofence());
-        if (geofence.isPresent()) {
-            quota.parseGeofence(geofence.get());
-        }
+        Authorized authorized = rule == null || rule.derives()
+                ? reader.applyRuleAndAuthorize(client, message, rule)
+                : quota.applyRule(message, () -> reader.applyRuleAndAuthorize(client, message, rule));
         return place(authorized, publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
             return write(packetId, message, authorized.key(), publication);
@@ -159,9 +153,6 @@ final class InboundPublishes implements PublishIntake {
             throws RefusedException {
         Authorized authorized = reader.authorize(client, message, metadata);
         String key = authorized.key();
-        if (!authorized.isReplayed()) {
-            location.recordEntity(key);
-        }
         return place(
                 authorized,
                 publication ->
@@ -174,6 +165,17 @@ final class InboundPublishes implements PublishIntake {
 
     /** Gives a message its location and writes it. If the location is that of the publisher, the client moves too. */
     private CompletableFuture<Void> place(Authorized authorized, Write write) throws RefusedException {
+        if (authorized.isReplayed()) {
+            replayPermit = publishing.replayPermit();
+        } else {
+            location.recordEntity(authorized.key());
+        }
+        publishing.checkAvailable(authorized.message().qos());
+        Optional<String> geofence =
+                authorized.message().properties().first(reader.names().geofence());
+        if (geofence.isPresent()) {
+            quota.parseGeofence(geofence.get());
+        }
         Placement own = reader.placement(authorized);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
         CompletableFuture<Void> stored = write.of(publication);

@@ -100,7 +100,7 @@ final class PublicationReader {
      * @param rule the result of {@link #matchRule}
      * @throws RefusedException if the message is invalid, or if the client may not publish it
      */
-    Authorized authorize(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule)
+    Authorized applyRuleAndAuthorize(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule)
             throws RefusedException {
         PublishRules.checkTopicNames(message.topic(), message.responseTopic());
         Metadata ofRule = rule == null ? Metadata.NONE : rule.metadata();

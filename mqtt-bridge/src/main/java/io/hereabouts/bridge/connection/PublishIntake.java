@@ -19,9 +19,12 @@ public interface PublishIntake {
      */
     CompletableFuture<Void> received(int packetId, ApplicationMessage message);
 
-    /** Returns whether publications that a rule derives from a PUBLISH still wait to be passed to the producer. */
-    default boolean isDeriving() {
-        return false;
+    /**
+     * Returns a future that completes when the messages so far have been passed to the producer. That takes time only
+     * if a rule derives publications from one of them. The future never fails.
+     */
+    default CompletableFuture<Void> sent() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Counts a PUBLISH of QoS 0 that is not passed to {@link #received}, because the connection is closing. */

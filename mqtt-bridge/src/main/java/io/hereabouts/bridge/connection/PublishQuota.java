@@ -18,6 +18,9 @@ final class PublishQuota {
     private static final long NANOS_PER_STEP = 200_000;
     private static final long NANOS_PER_CHARACTER = 1_000;
 
+    /** A rule earns more than a geofence, because it reads several values. */
+    private static final int RULE_FACTOR = 3;
+
     /** A step in the reading of a PUBLISH. */
     interface Step<T> {
         T run() throws RefusedException;
@@ -39,7 +42,7 @@ final class PublishQuota {
      */
     void parseGeofence(String geofence) throws RefusedException {
         try {
-            charge(geofence.length(), () -> MessageFences.read(geofence));
+            charge(1, geofence.length(), () -> MessageFences.read(geofence));
         } catch (IllegalArgumentException e) {
             throw new RefusedException(Reason.GEOFENCE, property + ": " + e.getMessage());
         }
@@ -51,11 +54,11 @@ final class PublishQuota {
      * @throws RefusedException if the step refuses the message, or if the client has exceeded its quota
      */
     <T> T applyRule(ApplicationMessage message, Step<T> step) throws RefusedException {
-        return charge(message.topic().length() + message.payload().remaining(), step);
+        return charge(RULE_FACTOR, message.topic().length() + message.payload().remaining(), step);
     }
 
-    private <T> T charge(int characters, Step<T> step) throws RefusedException {
-        quota.earn(NANOS_PER_STEP + NANOS_PER_CHARACTER * characters);
+    private <T> T charge(int factor, int characters, Step<T> step) throws RefusedException {
+        quota.earn(factor * (NANOS_PER_STEP + NANOS_PER_CHARACTER * characters));
         if (!quota.tryStart(0)) {
             throw new RefusedException(
                     Reason.TOO_COSTLY,

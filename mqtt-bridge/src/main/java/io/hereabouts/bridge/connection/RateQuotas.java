@@ -58,15 +58,10 @@ public final class RateQuotas {
         }
 
         /** Charges a PUBLISH, and returns the time at which it is due. */
-        public long reserve(int packetBytes) {
-            return reserve(1, packetBytes);
-        }
-
-        /** Charges several publications at once, and returns the time at which they are due. */
-        synchronized long reserve(int messages, long bytes) {
+        public synchronized long reserve(int packetBytes) {
             double due = Math.max((double) clock.getAsLong(), Math.max(messagesPaidAt, bytesPaidAt) - SECOND);
-            messagesPaidAt = Math.max(messagesPaidAt, due) + cost(messages, limit.messagesPerSecond());
-            bytesPaidAt = Math.max(bytesPaidAt, due) + cost(bytes, limit.bytesPerSecond());
+            messagesPaidAt = Math.max(messagesPaidAt, due) + cost(1, limit.messagesPerSecond());
+            bytesPaidAt = Math.max(bytesPaidAt, due) + cost(packetBytes, limit.bytesPerSecond());
             return (long) due;
         }
 
@@ -85,7 +80,7 @@ public final class RateQuotas {
         }
     }
 
-    private static double cost(long amount, double perSecond) {
+    private static double cost(int amount, double perSecond) {
         return perSecond > 0 ? amount * SECOND / perSecond : 0;
     }
 }

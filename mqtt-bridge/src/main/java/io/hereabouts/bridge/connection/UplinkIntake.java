@@ -209,6 +209,11 @@ final class UplinkIntake implements PublishIntake {
     }
 
     @Override
+    public CompletableFuture<Void> sent() {
+        return others.sent();
+    }
+
+    @Override
     public void dropped() {
         others.dropped();
     }

@@ -461,6 +461,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
                 accepted.outgoing().report();
                 accepted.keepAlive().cancel();
             }
+        } finally {
+            if (accepted == null) {
+                reportEnd();
+            } else {
+                // Neither the will nor the client's next connection may overtake the last messages.
+                accepted.incoming().afterSending(this::reportEnd);
+            }
+        }
+    }
+
+    private void reportEnd() {
+        try {
             if (listener != null) {
                 listener.closed(disconnect != null && disconnect.isNormal(), expirySeconds);
             }

@@ -193,8 +193,8 @@ final class IncomingPublishes {
         Unanswered oldest = unanswered.peek();
         timer = null;
         if (oldest != null && !oldest.stored().isDone() && writer.isOpen()) {
-            // Derived publications wait for quotas and backpressure. If the client resent, they would only wait longer.
-            long left = intake.isDeriving()
+            // The timeout is postponed while derived publications wait for the rate limit or for backpressure.
+            long left = !intake.sent().isDone()
                     ? timeout.toNanos()
                     : oldest.receivedAtNanos()
                             + timeout.toNanos()
@@ -204,6 +204,18 @@ final class IncomingPublishes {
             } else {
                 fail("timed out after " + timeout.toMillis() + " ms");
             }
+        }
+    }
+
+    /** Runs a task when all messages have been passed to the producer, or else after the timeout. */
+    void afterSending(Runnable task) {
+        if (intake.sent().isDone()) {
+            task.run();
+        } else {
+            var unused = intake.sent()
+                    .copy()
+                    .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .thenRunAsync(task, loop);
         }
     }
 

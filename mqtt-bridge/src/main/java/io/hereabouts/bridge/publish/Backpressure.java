@@ -252,7 +252,7 @@ public final class Backpressure {
          */
         public void pauseUntil(CompletableFuture<Void> end) {
             synchronized (Backpressure.this) {
-                pause = pause == null || pause.isDone() ? end : CompletableFuture.allOf(pause, end);
+                pause = end;
                 if (isClosed) {
                     end.cancel(false);
                 }

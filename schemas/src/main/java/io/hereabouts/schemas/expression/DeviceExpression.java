@@ -6,12 +6,14 @@ import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A CEL expression in a mapping, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
@@ -52,6 +54,10 @@ public final class DeviceExpression {
 
     /** The work that all expressions together may do for one message, about 2 s at worst. Not thread-safe. */
     public static final class Budget {
+        /** The reason for a user why a rule has stopped. */
+        public static final String EXHAUSTED =
+                "the rule reads too much of this message; send shorter lists, or do not search a list for each item";
+
         private long steps = 100_000_000;
 
         /** Returns whether the budget is used up, so that every further evaluation fails. */
@@ -65,12 +71,28 @@ public final class DeviceExpression {
         }
     }
 
+    /** Aborts an evaluation from inside CEL's interpreter. */
+    private static final class ExhaustedException extends RuntimeException {}
+
     private final String expression;
     private final Language.Compiled compiled;
+
+    /** Not null if the expression only selects a value. That value is not converted, so a 64-bit id stays exact. */
+    private final @Nullable Selection plain;
+
+    /**
+     * The parts of {@code payload} that the expression can read. CEL gets no others, because it visits all of a value
+     * before it applies an index. {@code payload[0].bt + item.t} would otherwise read a whole list for each item.
+     */
+    private final List<Selection> ofPayload;
 
     private DeviceExpression(String expression, Language language) {
         this.expression = expression;
         this.compiled = language.compile(expression);
+        List<Selection> all = Selection.allIn(compiled.tree());
+        this.plain = all.stream().filter(Selection::isWholeExpression).findAny().orElse(null);
+        this.ofPayload =
+                all.stream().filter(one -> one.variable().equals("payload")).toList();
     }
 
     /**
@@ -103,6 +125,11 @@ public final class DeviceExpression {
         return compiled.identifiers().stream().filter(VARIABLES::containsKey).collect(Collectors.toSet());
     }
 
+    /** Returns whether the expression reads the variable {@code item}. */
+    public boolean readsItem() {
+        return compiled.identifiers().contains("item");
+    }
+
     /** Returns the constant keys that the expression reads from {@code payload}. A test with {@code has} reads none. */
     public Set<String> payloadKeys() {
         return compiled.keysRead("payload");
@@ -110,29 +137,33 @@ public final class DeviceExpression {
 
     /**
      * Evaluates the expression. A timestamp becomes a string in the format of RFC 3339, and a number that is not finite
-     * becomes null.
+     * becomes null. An expression that only selects a value, such as {@code item.id}, gives a missing node if the value
+     * is absent.
      *
      * @param variables returns the value of a variable by its name, or a missing node if the variable has no value
      * @throws FailedException if, for example, the payload lacks a field, or the budget is exhausted
      */
     public JsonNode evaluate(Function<String, JsonNode> variables, Budget budget) throws FailedException {
+        budget.charge((long) STEPS_PER_CHARACTER_OF_SOURCE * expression.length());
+        if (plain != null) {
+            return plain.in(variables.apply(plain.variable()));
+        }
         long passes = Math.max(1, compiled.passes());
         JsonValues values = new JsonValues(characters -> {
             budget.charge(passes * (STEPS_PER_VALUE + characters));
             if (budget.isExhausted()) {
-                throw new IllegalStateException();
+                throw new ExhaustedException();
             }
         });
-        budget.charge((long) STEPS_PER_CHARACTER_OF_SOURCE * expression.length());
         try {
             return JsonValues.toJson(compiled.program().eval(name -> Optional.of(variables.apply(name))
                     .filter(value -> !value.isMissingNode())
-                    .map(values::toCel)));
-        } catch (CelEvaluationException | IllegalStateException e) {
+                    .map(value -> values.toCel(name.equals("payload") ? Selection.prune(value, ofPayload) : value))));
+        } catch (CelEvaluationException | ExhaustedException e) {
             budget.charge(STEPS_PER_FAILURE);
             throw new FailedException(
                     budget.isExhausted()
-                            ? "the rule reads too much of this message"
+                            ? Budget.EXHAUSTED
                             : ERROR_PREFIX
                                     .matcher(String.valueOf(e.getMessage()))
                                     .replaceFirst(""));

@@ -20,8 +20,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between JSON and the values of CEL. Objects and arrays become views, so an expression pays only for the
- * values that it reads. A rule can therefore read one field of a large payload again for each of its items.
+ * Converts between JSON and the values of CEL. Objects and arrays become views, so only the values that CEL visits are
+ * converted, and the caller can count them.
  */
 final class JsonValues {
 
@@ -48,8 +48,9 @@ final class JsonValues {
         return switch (node.getNodeType()) {
             case OBJECT -> new ObjectView(node);
             case ARRAY -> new ArrayView(node);
+            // Widening would turn the float 52.1 into 52.099998474121094.
             // The addition turns -0.0 into 0.0, because CEL's interpreter takes -0.0 to be less than the integer 0.
-            case NUMBER -> node.doubleValue() + 0.0;
+            case NUMBER -> (node.isFloat() ? Double.parseDouble(node.asText()) : node.doubleValue()) + 0.0;
             case BOOLEAN -> node.booleanValue();
             default -> NullValue.NULL_VALUE;
         };

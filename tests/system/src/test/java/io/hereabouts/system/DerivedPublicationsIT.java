@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -162,6 +163,34 @@ class DerivedPublicationsIT {
     }
 
     @Test
+    void shouldPublishAWillAfterTheLastList() throws Exception {
+        MqttTestClient bike = subscriber("bikes/bike/a");
+        MqttTestClient device = started.add(MqttTestClient.builder(stack.mqttPort(), "slow")
+                .credentials("slow", "secret")
+                .build());
+        device.blocking()
+                .connectWith()
+                .willPublish()
+                .topic("bikes/bike/a")
+                .qos(QOS_1)
+                .payload(new byte[] {'w'})
+                .userProperties()
+                .add("entity", "bike/a")
+                .applyUserProperties()
+                .applyWillPublish()
+                .send();
+
+        var unused = device.publishAsync("feed", 1, feedOf(250).replace("]", "," + fix("bike/a", 1) + "]"));
+        await().until(() -> publicationsInKafka() > 0);
+        device.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+
+        awaitPayloads(bike, payloadAt(1), "w");
+    }
+
+    @Test
     void shouldDeriveAgainFromADuplicateOfQos2ButStoreTheOriginalOnce() throws Exception {
         try (RawMqtt device = new RawMqtt(stack.mqttPort())) {
             device.connect(new byte[] {'d'}, "slow", "secret", new byte[0]);
@@ -208,8 +237,7 @@ class DerivedPublicationsIT {
                 .connect());
         long begin = System.nanoTime();
 
-        slow.publish("feed", QOS_1, feedOf(400));
-        slow.publish("other", QOS_1, "");
+        slow.publish("feed", QOS_1, feedOf(450));
 
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(3));
     }

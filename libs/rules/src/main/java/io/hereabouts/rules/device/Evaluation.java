@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.schemas.expression.DeviceExpression;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state of applying a mapping to one input. The payload is decoded when it is first needed. Not thread-safe. */
@@ -23,17 +25,22 @@ final class Evaluation {
     JsonNode item = MissingNode.getInstance();
 
     /** The bytes that each derived publication will get in addition, such as the user properties of the original. */
-    int addedBytes;
+    final int addedBytes;
 
     private final PayloadFormat format;
+
+    /** The results of the expressions that are the same for all items. */
+    private final Map<DeviceExpression, JsonNode> constants = new HashMap<>(0);
+
     private @Nullable JsonNode payload;
     private @Nullable JsonNode text;
     private @Nullable MissingValueException undecodable;
 
-    Evaluation(MappingInput input, List<String> levels, PayloadFormat format) {
+    Evaluation(MappingInput input, List<String> levels, PayloadFormat format, int addedBytes) {
         this.input = input;
         this.levels = levels;
         this.format = format;
+        this.addedBytes = addedBytes;
     }
 
     /** Returns the decoded payload, or a missing node if it cannot be decoded. */
@@ -69,7 +76,15 @@ final class Evaluation {
 
     JsonNode evaluate(DeviceExpression expression) throws MissingValueException {
         try {
-            return expression.evaluate(this::variable, budget);
+            if (item.isMissingNode() || expression.readsItem()) {
+                return expression.evaluate(this::variable, budget);
+            }
+            JsonNode known = constants.get(expression);
+            if (known == null) {
+                known = expression.evaluate(this::variable, budget);
+                constants.put(expression, known);
+            }
+            return known;
         } catch (DeviceExpression.FailedException e) {
             Exception cause = undecodable != null && expression.variables().contains("payload") ? undecodable : e;
             throw new MissingValueException(expression + " failed: " + cause.getMessage());

@@ -9,6 +9,7 @@ import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.expression.DeviceExpression;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -134,7 +135,7 @@ public final class Mapping {
 
     /** Reads the metadata of a whole input. */
     Metadata metadata(MappingInput input, List<String> levels) {
-        return metadata(new Evaluation(input, levels, format));
+        return metadata(new Evaluation(input, levels, format, 0));
     }
 
     private Metadata metadata(Evaluation evaluation) {
@@ -168,8 +169,7 @@ public final class Mapping {
     }
 
     Derivation derive(MappingInput input, List<String> levels, int addedBytes) {
-        Evaluation evaluation = new Evaluation(input, levels, format);
-        evaluation.addedBytes = addedBytes;
+        Evaluation evaluation = new Evaluation(input, levels, format, addedBytes);
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>(0);
         if (each == null) {
@@ -201,11 +201,7 @@ public final class Mapping {
         }
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
-            String excess = i == MAX_ITEMS
-                    ? "a message may have " + MAX_ITEMS + " items"
-                    : bytes > MAX_TOTAL_BYTES
-                            ? "the publications of one message may have " + MAX_TOTAL_BYTES + " bytes"
-                            : evaluation.budget.isExhausted() ? "the rule reads too much of this message" : null;
+            String excess = exceededLimit(i, bytes, evaluation);
             if (excess != null) {
                 problems.add(new Problem(i, "each", excess, items.size() - i));
                 return;
@@ -213,6 +209,16 @@ public final class Mapping {
             evaluation.item = items.get(i);
             bytes += deriveItem(evaluation, i, publications, problems);
         }
+    }
+
+    private static @Nullable String exceededLimit(int items, long bytes, Evaluation evaluation) {
+        if (items == MAX_ITEMS) {
+            return "a message may have " + MAX_ITEMS + " items";
+        }
+        if (bytes > MAX_TOTAL_BYTES) {
+            return "the publications of one message may have " + MAX_TOTAL_BYTES + " bytes";
+        }
+        return evaluation.budget.isExhausted() ? DeviceExpression.Budget.EXHAUSTED : null;
     }
 
     /** Adds the publication of the current item, or else a problem. Returns the bytes that it has produced. */
@@ -239,7 +245,7 @@ public final class Mapping {
             return MAX_PAYLOAD_BYTES;
         }
         if (evaluation.budget.isExhausted()) {
-            problems.add(new Problem(index, "payload", "the rule reads too much of this message", 1));
+            problems.add(new Problem(index, "payload", DeviceExpression.Budget.EXHAUSTED, 1));
             return 0;
         }
         publications.add(
@@ -268,7 +274,7 @@ public final class Mapping {
      * topic name or the entity of the derived publications depends on the payload.
      */
     Derivation clear(MappingInput input, List<String> levels) {
-        Evaluation evaluation = new Evaluation(input, levels, format);
+        Evaluation evaluation = new Evaluation(input, levels, format, 0);
         try {
             TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));

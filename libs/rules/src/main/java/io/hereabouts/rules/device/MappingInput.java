@@ -7,7 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Mapping} reads: an MQTT message, a row of a file, or a Kafka record. */
+/** The input of a {@link Mapping}: an MQTT message, a row of a file, or a Kafka record. */
 public interface MappingInput {
 
     /** Returns the bytes that the mapping decodes into {@code payload} and {@code text}. They are not changed. */

@@ -29,7 +29,7 @@ public record Metadata(
     public static final Metadata NONE = new Metadata(null, null, OptionalLong.empty(), false, Map.of());
 
     /**
-     * Returns the entries of {@code missing} that users should hear of. A missing time is omitted if the location is
+     * Returns the entries of {@code missing} that are reported to users. A missing time is omitted if the location is
      * missing too, because devices also send other kinds of message, with neither a position nor a time.
      */
     public Map<String, String> problems() {

@@ -3,7 +3,6 @@ package io.hereabouts.rules.device;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
@@ -39,7 +38,8 @@ interface PayloadFormat {
                     .build());
 
     /**
-     * Decodes a payload that is not empty.
+     * Decodes a payload. JSON and CBOR ignore the bytes after the first value, such as the NUL that ends a string of C,
+     * and give a missing node for an empty payload.
      *
      * @throws MissingValueException if the payload does not have this format, or exceeds a limit
      */
@@ -69,7 +69,7 @@ interface PayloadFormat {
     }
 
     private static PayloadFormat ofJackson(String name, JsonFactory factory) {
-        ObjectMapper mapper = new ObjectMapper(factory).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        ObjectMapper mapper = new ObjectMapper(factory);
         return payload -> {
             try {
                 return mapper.readTree(payload);

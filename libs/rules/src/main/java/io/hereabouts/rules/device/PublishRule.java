@@ -103,7 +103,11 @@ public final class PublishRule {
             return derive(0);
         }
 
-        /** Derives like {@link #derive()}, and counts this many further bytes of each publication against the limits. */
+        /**
+         * Returns the derived publications like {@link #derive()}.
+         *
+         * @param addedBytes the bytes that the caller will add to each publication, which count toward the size limits
+         */
         public Derivation derive(int addedBytes) {
             return mapping.derive(message, levels, addedBytes);
         }

@@ -33,9 +33,10 @@ final class RuleValue {
     /** Extracts a finite number. Also accepts a number in a string, such as {@code " 13.4 "}. */
     double number(Evaluation evaluation) throws MissingValueException {
         JsonNode value = scalar(evaluation);
+        String text = value.isTextual() || value.isFloat() ? value.asText().strip() : "";
         double number = value.isNumber() ? value.doubleValue() : Double.NaN;
-        if (value.isTextual() && Decimals.isDecimal(value.textValue().strip())) {
-            number = Double.parseDouble(value.textValue().strip());
+        if (Decimals.isDecimal(text)) {
+            number = Double.parseDouble(text);
         }
         if (!Double.isFinite(number)) {
             throw new MissingValueException(source + " is not a number");
@@ -55,17 +56,17 @@ final class RuleValue {
     String identifier(Evaluation evaluation) throws MissingValueException {
         JsonNode value = scalar(evaluation);
         if (value.isDouble() && Math.abs(value.doubleValue()) >= FIRST_INEXACT) {
-            throw new MissingValueException(source + " is too large for a double; use a JSON Pointer to an integer");
+            throw new MissingValueException(source + " is too large for a double; select an integer without computing");
         }
         return text(value);
     }
 
     private JsonNode scalar(Evaluation evaluation) throws MissingValueException {
         JsonNode value = json(evaluation);
-        if (!value.isNumber() && !value.isTextual()) {
+        if (!value.isNumber() && !value.isTextual() && !value.isBinary()) {
             throw noValue(source);
         }
-        evaluation.budget.charge(value.isTextual() ? value.textValue().length() : 0);
+        evaluation.budget.charge(value.isNumber() ? 0 : value.asText().length());
         return value;
     }
 

@@ -85,6 +85,25 @@ class DerivationTest {
     }
 
     @Test
+    void shouldSplit5000ItemsThatIndexOrSearchTheirList() throws Exception {
+        String senml =
+                "[{\"bn\":\"box\",\"bt\":1700000000}" + ",{\"t\":5,\"id\":8944500102198304826}".repeat(5_000) + "]";
+        String keys =
+                """
+                each: payload
+                to: '{payload[0].bn}/{item.id}'
+                time: "payload[0].bt + item.t + (has(payload[1].t) ? 1 : 0)"
+                fields: {id: item.id, of: size(payload)}
+                """;
+
+        Derivation derivation = derive(keys, senml + "\0");
+
+        assertThat(payloads(derivation)).hasSize(5_000).containsOnly("{\"id\":8944500102198304826,\"of\":5001}");
+        assertThat(derivation.publications().get(4_999).topic().value()).isEqualTo("box/8944500102198304826");
+        assertThat(derivation.publications().get(4_999).metadata().time()).hasValue(1_700_000_006_000L);
+    }
+
+    @Test
     void shouldReportTheItemsBeyondEachLimit() throws Exception {
         assertThat(derive(BIKES, bikes(10_005)).problems())
                 .containsExactly(new Problem(10_000, "each", "a message may have 10000 items", 5));
@@ -94,8 +113,8 @@ class DerivationTest {
         assertThat(copies.publications()).hasSize(17);
         assertThat(copies.problems()).singleElement().matches(one -> one.items() == 83);
 
-        Derivation quadratic =
-                derive("each: /bikes\nto: out\nfields: {other: \"lookup(payload.bikes, 'id', 'none')\"}", bikes(5_000));
+        Derivation quadratic = derive(
+                "each: /bikes\nto: out\nfields: {other: \"lookup(payload.bikes, 'id', item.id)\"}", bikes(5_000));
         assertThat(quadratic.problems()).last().matches(one -> one.reason().contains("reads too much"));
     }
 

@@ -169,7 +169,8 @@ class DeviceRulesTest {
         payload.id.split(':')[1].lowerAscii() | {"id": "urn:AB"} | e/ab
         username + '-' + clientid + '-' + topic | 1 | e/ann-c1-t
         /iccid | {"iccid": 8949020000123456789} | e/8949020000123456789
-        payload.iccid | {"iccid": 8949020000123456789} |
+        payload.iccid | {"iccid": 8949020000123456789} | e/8949020000123456789
+        payload.iccid + 1 | {"iccid": 8949020000123456789} |
         payload.id | {"id": null} |
         payload.id | {"id": [1]} |
         """)
