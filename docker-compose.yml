@@ -197,6 +197,24 @@ services:
         condition: service_healthy
     restart: unless-stopped
 
+  # Copies the messages of another broker. It starts only with --profile source; see docs/guides/brokers.md.
+  source:
+    <<: *hereabouts
+    profiles: ["source"]
+    command: ["source", "${SOURCE_URL:-}", "--topic=${SOURCE_TOPIC:-#}", "--id=${SOURCE_ID:-compose}", "--host=haproxy"]
+    environment:
+      HEREABOUTS_SOURCE_USERNAME: ${HEREABOUTS_SOURCE_USERNAME:-}
+      HEREABOUTS_SOURCE_PASSWORD: ${HEREABOUTS_SOURCE_PASSWORD:-}
+      HEREABOUTS_HTTP_PORT: 9400
+      HEREABOUTS_JAVA_OPTS: -Xmx256m
+    stop_grace_period: 20s
+    depends_on:
+      edge:
+        condition: service_healthy
+      haproxy:
+        condition: service_started
+    restart: unless-stopped
+
   # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:
     image: prom/prometheus:v3.5.0

@@ -82,6 +82,7 @@ nav:
           - guides/mqtt.md
       - Track devices:
           - guides/devices.md
+          - guides/brokers.md
           - guides/alerts.md
           - guides/state.md
           - guides/history.md

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>hereabouts-connectors</artifactId>
   <name>Hereabouts: connectors</name>
-  <description>Replays of historical files, and the sinks and sources for the user's Kafka topics</description>
+  <description>Replays of historical files, and the sinks and sources for Kafka topics and MQTT brokers</description>
 
   <dependencies>
     <dependency>
@@ -35,6 +35,12 @@
     <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-mqtt-client</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The MQTT client needs this for WebSocket. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>

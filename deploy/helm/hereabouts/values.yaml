@@ -120,6 +120,25 @@ console:
     # A Secret of type kubernetes.io/tls. Leave it empty if your ingress controller has a certificate for the host.
     tlsSecret: ""
 
+# One pod that copies the messages of another MQTT broker; see docs/guides/brokers.md.
+source:
+  enabled: false
+  # For example, mqtts://broker.example.org and ["vehicles/#"].
+  url: ""
+  topics: []
+  # The name of the session, which no other system may use at that broker. The default is NAMESPACE.RELEASE.
+  id: ""
+  # Further options of "hereabouts source", such as --source-cafile=/etc/hereabouts/source/ca.pem.
+  args: []
+  # A Secret with the logins: source-username and source-password for that broker, and mqtt-username and mqtt-password
+  # for the edges. Each key is optional. All keys of the Secret are mounted in /etc/hereabouts/source.
+  existingSecret: ""
+  javaOptions: -Xmx256m
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  env: []
+
 # The Job that runs "hereabouts topics init" before each install and upgrade.
 topics:
   javaOptions: -Xmx256m

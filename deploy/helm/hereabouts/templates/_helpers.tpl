@@ -1,6 +1,7 @@
 {{/*
 Most templates take a "component" as their argument: the root context with the additional key "component", whose value
-is edge, router, resolver, tracker, console or topics. In (set (omit $) "component" "edge"), omit copies the context.
+is edge, router, resolver, tracker, console, source or topics. In (set (omit $) "component" "edge"), omit copies the
+context.
 */}}
 
 {{/* The prefix of all object names. With a suffix, it must fit in the 52 characters of a StatefulSet's name. */}}

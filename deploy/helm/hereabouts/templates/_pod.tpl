@@ -7,8 +7,15 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 {{- $settings := dict "kafka.bootstrap-servers" $values.kafka.bootstrapServers "topics.replication" "3" }}
 {{- $secrets := dict }}
 
-{{- with $values.kafka.existingSecret }}
-  {{- $_ := set $secrets "kafka" . }}
+{{- if eq .component "source" }}
+  {{- $_ := set $settings "http.port" "9400" }}
+  {{- /* HEREABOUTS_MQTT_HOST is the default of the option --host, which source.args can override. */}}
+  {{- $_ := set $settings "mqtt.host" (print (include "hereabouts.fullname" .) "-mqtt") }}
+  {{- with $values.source.existingSecret }}
+    {{- $_ := set $secrets "source" . }}
+  {{- end }}
+{{- else if $values.kafka.existingSecret }}
+  {{- $_ := set $secrets "kafka" $values.kafka.existingSecret }}
   {{- $_ := set $settings "kafka.settings-file" "/etc/hereabouts/kafka/client.properties" }}
 {{- end }}
 
@@ -114,6 +121,15 @@ spec:
         {{- range $name, $value := .Values.settings }}
         - {{ printf "--set=%s=%s" $name (include "hereabouts.text" $value) | quote }}
         {{- end }}
+        {{- else if eq .component "source" }}
+        - {{ quote $own.url }}
+        - {{ $own.id | default (print .Release.Namespace "." .Release.Name) | print "--id=" | quote }}
+        {{- range $own.topics }}
+        - {{ print "--topic=" . | quote }}
+        {{- end }}
+        {{- range $own.args }}
+        - {{ quote . }}
+        {{- end }}
         {{- end }}
       env:
         {{- range $name, $value := $configuration.settings }}
@@ -125,6 +141,13 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        {{- end }}
+        {{- with $configuration.secrets.source }}
+        {{- range $key := list "source-username" "source-password" "mqtt-username" "mqtt-password" }}
+        - name: HEREABOUTS_{{ replace "-" "_" $key | upper }}
+          valueFrom:
+            secretKeyRef: {name: {{ quote $own.existingSecret }}, key: {{ $key }}, optional: true}
+        {{- end }}
         {{- end }}
         - name: HEREABOUTS_JAVA_OPTS
           value: {{ quote $own.javaOptions }}

@@ -36,6 +36,10 @@
   {{- end }}
 {{- end }}
 
+{{- if and .Values.source.enabled (not (and .Values.source.url .Values.source.topics)) }}
+  {{- fail "source.enabled needs source.url and source.topics. Set the other broker and its topic filters." }}
+{{- end }}
+
 {{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"

@@ -1,4 +1,4 @@
-{{- range $name := list "router" "resolver" "console" }}
+{{- range $name := list "router" "resolver" "console" "source" }}
 {{- $own := get $.Values $name }}
 {{- $component := set (omit $) "component" $name }}
 {{- if dig "enabled" true $own }}
@@ -10,9 +10,14 @@ metadata:
 spec:
   replicas: {{ dig "replicas" 1 $own }}
   strategy:
+    {{- if eq $name "source" }}
+    {{- /* Two pods would take the session from each other. */}}
+    type: Recreate
+    {{- else }}
     rollingUpdate:
       maxSurge: 1
       maxUnavailable: 0
+    {{- end }}
   selector:
     matchLabels:
       {{- include "hereabouts.selectorLabels" $component | nindent 6 }}

@@ -5,14 +5,19 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The configuration of a sink or a source, from which the {@link Connector} is started. */
-public sealed interface ConnectorConfig permits SinkConfig, SourceConfig {
+public sealed interface ConnectorConfig permits SinkConfig, SourceConfig, MqttSourceConfig {
 
     /** Returns {@code "sink"} or {@code "source"}. */
     String kind();
 
+    /** Returns whether the connector is a client of Kafka. Otherwise it needs only an edge. */
+    default boolean needsKafka() {
+        return true;
+    }
+
     /**
-     * Starts the connector, and returns without waiting until it is ready. The Kafka topics of Hereabouts must already
-     * exist in the Kafka cluster that the settings name.
+     * Starts the connector, and returns without waiting until it is ready. If it needs Kafka, the Kafka topics of
+     * Hereabouts must already exist in the Kafka cluster that the settings name.
      *
      * @throws ConnectorException if the user's Kafka topic or schema registry cannot be used
      */

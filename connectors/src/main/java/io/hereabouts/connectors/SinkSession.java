@@ -60,7 +60,7 @@ final class SinkSession implements AutoCloseable {
     /** The Session Expiry Interval. It equals Kafka's default retention of the offsets of a consumer group. */
     private static final Duration EXPIRY = Duration.ofDays(7);
 
-    private static final Set<Mqtt5ConnAckReasonCode> REFUSALS = Set.of(
+    static final Set<Mqtt5ConnAckReasonCode> REFUSALS = Set.of(
             Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD,
             Mqtt5ConnAckReasonCode.NOT_AUTHORIZED,
             Mqtt5ConnAckReasonCode.CLIENT_IDENTIFIER_NOT_VALID,

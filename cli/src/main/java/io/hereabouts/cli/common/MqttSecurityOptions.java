@@ -40,25 +40,34 @@ public final class MqttSecurityOptions {
     }
 
     public Mqtt5ClientBuilder applyTo(Mqtt5ClientBuilder client) throws InputException {
-        return credentials.applyTo(isEncrypted() ? client.sslConfig(encryption()) : client);
+        return credentials.applyTo(
+                isEncrypted() ? client.sslConfig(encryption("--", authorities, certificate, key)) : client);
     }
 
-    private MqttClientSslConfig encryption() throws InputException {
+    /**
+     * Reads the PEM files of a TLS client.
+     *
+     * @param prefix the beginning of the names of the three options, for error messages
+     */
+    public static MqttClientSslConfig encryption(
+            String prefix, @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key)
+            throws InputException {
         MqttClientSslConfigBuilder config = MqttClientSslConfig.builder();
         if (authorities != null) {
             Path file = authorities;
-            config = config.trustManagerFactory(InputException.checked("", () -> PemFiles.trust("--cafile", file)));
+            config = config.trustManagerFactory(
+                    InputException.checked("", () -> PemFiles.trust(prefix + "cafile", file)));
         }
         if (certificate == null && key == null) {
             return config.build();
         }
         if (certificate == null || key == null) {
-            throw new InputException("expected --cert and --key together");
+            throw new InputException("expected " + prefix + "cert and " + prefix + "key together");
         }
         Path chain = certificate;
         Path secret = key;
-        return config.keyManagerFactory(
-                        InputException.checked("", () -> PemFiles.identity("--cert", chain, "--key", secret)))
+        return config.keyManagerFactory(InputException.checked(
+                        "", () -> PemFiles.identity(prefix + "cert", chain, prefix + "key", secret)))
                 .build();
     }
 }

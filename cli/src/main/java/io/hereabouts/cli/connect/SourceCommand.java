@@ -12,30 +12,50 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 @Command(
         name = "source",
         description = {
-            "Publishes the records of your Kafka topic.",
-            "The source is a consumer group that begins with the oldest record, and publishes each JSON"
+            "Publishes the messages of another MQTT broker, or the records of your Kafka topic.",
+            "With a URL, the source keeps a persistent session at that broker, and publishes each message at least once"
+                    + " through the edge that -h, -p, -u and -P describe. See docs/guides/brokers.md.",
+            "With --from, the source is a consumer group that begins with the oldest record, and publishes each JSON"
                     + " or Avro record at least once. It writes invalid records to the Kafka topic dead-letters. It"
                     + " prints one line when it has joined the group, and runs until Ctrl-C or SIGTERM. See"
                     + " docs/guides/kafka.md."
         },
-        footer = "hereabouts source --from readings --mapping readings.json")
+        footer = {
+            "hereabouts source mqtts://broker.example.org -t 'vehicles/#'",
+            "hereabouts source --from readings --mapping readings.json"
+        })
 public final class SourceCommand extends ConnectorCommand {
 
-    @Option(names = "--from", required = true, paramLabel = "TOPIC", description = "the Kafka topic to read (required)")
+    private static final List<String> KAFKA_OPTIONS =
+            List.of("--from", "--mapping", "--since", "--rate", "--replayed", "--create", "--registry");
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "URL",
+            description = "the other broker: mqtt://, mqtts://, ws:// or wss://")
+    private @Nullable String url;
+
+    @Mixin
+    private BrokerOptions broker;
+
+    @Option(names = "--from", paramLabel = "TOPIC", description = "the Kafka topic to read; needs --mapping")
     private String topic = "";
 
     @Option(
             names = "--mapping",
-            required = true,
             paramLabel = "FILE",
-            description = "JSON file that maps the fields of a record to a publication, as for replay (required)")
+            description = "JSON file that maps the fields of a record to a publication, as for replay")
     private Path mapping = Path.of("");
 
     @Option(
@@ -62,11 +82,25 @@ public final class SourceCommand extends ConnectorCommand {
             names = "--id",
             paramLabel = "NAME",
             description = "name of the source; sources with the same name share the partitions and the offsets;"
-                    + " default: ${DEFAULT-VALUE}")
-    private String id = "default";
+                    + " default: 'default'. With a URL, it names the session, and the default is this"
+                    + " machine's host name")
+    private @Nullable String id;
 
     @Override
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
+        ParseResult given = spec.commandLine().getParseResult();
+        String name = id == null ? null : name("--id", id);
+        if (url != null) {
+            for (String option : KAFKA_OPTIONS) {
+                if (given.hasMatchedOption(option)) {
+                    throw new InputException(option + " is only for a Kafka topic, and not for the URL of a broker");
+                }
+            }
+            return broker.config(url, name);
+        }
+        if (!given.hasMatchedOption("--from") || !given.hasMatchedOption("--mapping") || given.hasMatchedOption("-t")) {
+            throw new InputException("give either the URL of a broker and -t, or --from and --mapping");
+        }
         UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
         if (rate != null && rate < 1) {
             throw new InputException("--rate is " + rate + ", expected at least 1");
@@ -82,7 +116,8 @@ public final class SourceCommand extends ConnectorCommand {
         if (from != null && from.isAfter(Instant.now())) {
             throw new InputException("--since is " + from + ", expected a time in the past");
         }
-        return new SourceConfig(name("--id", id), input, read, from, rate == null ? 0 : rate, replayed, registry());
+        return new SourceConfig(
+                name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 
     private Mapping mapping() throws InputException {

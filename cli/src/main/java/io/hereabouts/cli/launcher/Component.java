@@ -223,7 +223,9 @@ public final class Component implements AutoCloseable {
     }
 
     private void connector(ConnectorConfig config, Wiring wiring) throws Exception {
-        dependencies.addAll(awaitKafka(wiring).dependencies());
+        if (config.needsKafka()) {
+            dependencies.addAll(awaitKafka(wiring).dependencies());
+        }
         Connector connector = started.add(config.launch(settings, endpoint.metrics()));
         health.watch(name, connector);
         List<String> reasons = Readiness.await(connector, startTimeout(), waits);

@@ -39,6 +39,8 @@ class HelmValuesIT {
                     settings.hereabouts\\.edge\\.id=a    | Remove the prefix
                     settings.router.threads=2            | object
                     console.ingress.host=                | console.ingress.host is not set
+                    source.enabled=true                  | needs source.url
+                    source.url=mqtt://ann:secret@broker  | pattern
                     edges.replicas=3                     | not allowed
                     edge.replica=3                       | not allowed
                     """)
@@ -79,6 +81,26 @@ class HelmValuesIT {
         assertThat(pods.lines())
                 .filteredOn(line -> line.endsWith("mountPath: /etc/hereabouts/passwords"))
                 .hasSize(2);
+    }
+
+    @Test
+    void shouldRunOneSourceWithOnlyItsOwnSecret() throws IOException {
+        Chart chart = Chart.render(
+                Chart.ALL_FEATURES,
+                "--namespace=iot",
+                "--set=source.enabled=true,source.url=mqtts://broker,source.topics={a/#},source.existingSecret=logins");
+
+        JsonNode pod = chart.pod("source").path("spec");
+        assertThat(pod.at("/containers/0/args"))
+                .map(JsonNode::asText)
+                .containsExactly("source", "mqtts://broker", "--id=iot.hereabouts", "--topic=a/#");
+        assertThat(pod.at("/containers/0/env").findValuesAsText("name"))
+                .contains("HEREABOUTS_SOURCE_PASSWORD", "HEREABOUTS_MQTT_PASSWORD", "HEREABOUTS_HTTP_PORT");
+        assertThat(pod.findValuesAsText("secretName")).containsExactly("logins");
+        assertThat(chart.object("Deployment", "hereabouts-source")
+                        .at("/spec/strategy/type")
+                        .asText())
+                .isEqualTo("Recreate");
     }
 
     @Test

@@ -63,6 +63,8 @@ class SettingNamesTest {
                 "HEREABOUTS_LOG_CONNECTIONS",
                 "HEREABOUTS_DEBUG",
                 "HEREABOUTS_REGISTRY",
+                "HEREABOUTS_SOURCE_USERNAME",
+                "HEREABOUTS_SOURCE_PASSWORD",
                 "HEREABOUTS_PORT",
                 "HEREABOUTS_EDGE_SERVICE_HOST",
                 "MQTT_PROT");

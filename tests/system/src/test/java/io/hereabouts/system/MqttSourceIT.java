@@ -1,0 +1,431 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_MOST_ONCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.Background;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.EdgeKeystore;
+import io.hereabouts.testkit.process.FaultProxy;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code hereabouts source URL} as a process between a real broker and an edge. */
+class MqttSourceIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Pattern READY = Pattern.compile("source ready: .*http://127.0.0.1:(\\d+)");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir
+    private Path directory;
+
+    private Cluster cluster;
+
+    @BeforeEach
+    void createTopics() throws Exception {
+        cluster = new Cluster(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldLoseNothingWhenTheSourceAndTheEdgeAreKilled() throws Exception {
+        Instant start = Instant.now().minusSeconds(3_000);
+        List<JsonNode> feed = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            feed.add(JSON.readTree(
+                    """
+                    {"topic": "/hfp/v1/journey/ongoing/bus/0012/%05d/1",
+                     "payload": {"VP": {"tst": "%s", "lat": %s, "long": 24.9}}}
+                    """
+                            .formatted(i % 100, start.plusSeconds(i), i % 100 == 7 ? null : 60.2)));
+        }
+        copyThroughKills(feed);
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldLoseNothingOfHelsinkisFeed() throws Exception {
+        Path file = PublishedData.require("tracks/helsinki").resolve("tracks/helsinki/hfp-2018-10-09.ndjson.gz");
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            List<JsonNode> feed =
+                    JSON.readerFor(JsonNode.class).<JsonNode>readValues(in).readAll();
+            assertThat(feed).hasSize(4_279);
+            copyThroughKills(feed);
+        }
+    }
+
+    /** Kills the source, and later its edge, each while the source has messages that the edge has not answered. */
+    private void copyThroughKills(List<JsonNode> feed) throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of(), "rules.file=../../docs/examples/devices.yaml");
+        stack.startTracker(cluster.meters);
+        ApiClient api = new ApiClient(stack.startConsole(cluster.meters).url(), "Accept", "*/*");
+        MqttTestClient subscriber = subscriber(stack, "/hfp/#");
+        ChildProcess edge = cluster.startEdgeProcess("killed", "mqtt.port=" + Ports.free());
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        MqttTestClient vehicles = cluster.add(MqttTestClient.connected(mosquitto.port, "vehicles"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "/hfp/#", edge.port("mqtt")));
+        int third = feed.size() / 3;
+
+        edge.pause();
+        publish(vehicles, feed.subList(0, third));
+        awaitMetric(source, "hereabouts_source_in_flight", 1_000);
+        source.kill();
+        edge.kill();
+        edge = cluster.add(edge.restart()).awaitReady();
+        publish(vehicles, feed.subList(third, 2 * third));
+        source = ready(cluster.add(source.restart()));
+        assertThat(source.output()).contains("resumed session");
+        awaitMetric(source, "hereabouts_source_published_total", 2 * third);
+
+        edge.pause();
+        publish(vehicles, feed.subList(2 * third, feed.size()));
+        awaitMetric(source, "hereabouts_source_in_flight", 1_000);
+        edge.kill();
+        awaitReadiness(source, 503);
+        cluster.add(edge.restart());
+        awaitReadiness(source, 200);
+
+        Map<String, List<String>> expected = byVehicle(
+                feed.stream().map(message -> message.path("topic").asText() + "\n" + message.path("payload")));
+        Supplier<Stream<String>> received = () ->
+                subscriber.received().stream().map(message -> message.getTopic() + "\n" + MqttPackets.payload(message));
+        long count = expected.values().stream().mapToLong(List::size).sum();
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(received.get().distinct().count()).isEqualTo(count));
+        byVehicle(received.get())
+                .forEach((vehicle, messages) -> assertThat(messages).isEqualTo(expected.get(vehicle)));
+        List<String> located = feed.stream()
+                .filter(message -> message.at("/payload/VP/lat").asDouble() != 0)
+                .map(message -> vehicle(message.path("topic").asText()))
+                .distinct()
+                .toList();
+        assertThat(located).hasSizeGreaterThan(90);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(
+                        api.allPages("state?prefix=vehicle", "features"))
+                .filteredOn(feature -> feature.hasNonNull("geometry"))
+                .extracting(feature -> feature.path("id").asText())
+                .containsExactlyInAnyOrderElementsOf(located));
+    }
+
+    /** Groups messages that begin with their topic name. Keeps their order, and removes duplicates. */
+    private static Map<String, List<String>> byVehicle(Stream<String> messages) {
+        return messages.distinct().collect(Collectors.groupingBy(MqttSourceIT::vehicle));
+    }
+
+    private static String vehicle(String topic) {
+        String[] levels = topic.split("/", -1);
+        return "vehicle/" + levels[6] + "/" + levels[7];
+    }
+
+    private static void publish(MqttTestClient client, List<JsonNode> messages) {
+        messages.stream()
+                .map(each -> client.publishAsync(
+                        each.path("topic").asText(), 1, each.path("payload").toString()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void shouldKeepPropertiesAndRetainAndSkipWhatTheEdgeRefuses() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of(), "mqtt.max-packet=20000");
+        MqttTestClient subscriber = subscriber(stack, "a/#");
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+        device.blocking().publish(retained("a/old", "old"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort()));
+
+        device.publish("a/1", AT_LEAST_ONCE, "invalid", "location", "nowhere");
+        device.publish("a/1", AT_LEAST_ONCE, "x".repeat(30_000));
+        device.publish("a/1", AT_LEAST_ONCE, "x".repeat(15_000), "large", "x".repeat(15_000));
+        awaitMetric(source, "hereabouts_source_refused_total", 3);
+        // The edge closes the connection because of these 1,001 user properties.
+        device.publish(
+                "a/1", AT_LEAST_ONCE, "fatal", Collections.nCopies(2_002, "p").toArray(String[]::new));
+        device.blocking()
+                .publish(retained("a/new", "new")
+                        .extend()
+                        .contentType("text/plain")
+                        .responseTopic("reply")
+                        .correlationData(new byte[] {7})
+                        .messageExpiryInterval(3_600)
+                        .userProperties(MqttPackets.userProperties("entity", "van/7", "color", "red"))
+                        .build());
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("old", "new"));
+        Mqtt5Publish copy = List.copyOf(subscriber.received()).get(1);
+        assertThat(copy.getContentType().map(Object::toString)).contains("text/plain");
+        assertThat(copy.getResponseTopic().map(Object::toString)).contains("reply");
+        assertThat(copy.getCorrelationData()).contains(ByteBuffer.wrap(new byte[] {7}));
+        assertThat(copy.getMessageExpiryInterval()).isPresent();
+        assertThat(MqttPackets.propertyValue(copy, "entity")).isEqualTo("van/7");
+        assertThat(MqttPackets.propertyValue(copy, "color")).isEqualTo("red");
+        MqttTestClient late = subscriber(stack, "a/#");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(late.payloads()).containsOnly("old", "new"));
+        awaitMetric(source, "hereabouts_source_refused_total", 4);
+
+        // A restart copies no retained message again, and a burst of QoS 0 is not dropped.
+        source.terminate(TIMEOUT);
+        ready(cluster.add(source.restart()));
+        List<String> burst = IntStream.range(0, 3_000).mapToObj(String::valueOf).toList();
+        burst.forEach(payload -> device.publish("a/2", AT_MOST_ONCE, payload));
+        await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("2999"));
+        assertThat(subscriber.payloads().stream().skip(2)).isEqualTo(burst);
+    }
+
+    @Test
+    void shouldLeaveABacklogThatExceedsItsHeapAtTheBroker() throws Exception {
+        FaultProxy edge = cluster.add(
+                FaultProxy.to("127.0.0.1", cluster.startStack(List.of()).mqttPort()));
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a", edge.port()));
+        String megabyte = "x".repeat(1_000_000);
+
+        edge.blackhole();
+        for (int i = 0; i < 300; i++) {
+            // The edge refuses this location, which spares Kafka the payloads.
+            device.publish("a", AT_LEAST_ONCE, megabyte, "location", "nowhere");
+        }
+        edge.restore();
+
+        awaitMetric(source, "hereabouts_source_refused_total", 300);
+    }
+
+    @Test
+    void shouldRetryAMessageThatTheEdgeRefusesTemporarily() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of(), "edge.retained-bytes=1000000");
+        MqttTestClient subscriber = subscriber(stack, "a/#");
+        subscriber.blocking().publish(retained("filler", "x".repeat(600_000)));
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort()));
+
+        device.blocking().publish(retained("a/1", "y".repeat(600_000)));
+        awaitReadiness(source, 503);
+        device.publish("a/1", AT_LEAST_ONCE, "later");
+        double refusals = cluster.count("hereabouts.edge.refused", "reason", "retained_full");
+        await().atMost(TIMEOUT)
+                .until(() -> cluster.count("hereabouts.edge.refused", "reason", "retained_full") > refusals + 1);
+        assertThat(http(source).get("/health/ready").body()).contains("edge.retained-bytes");
+        subscriber.blocking().publish(retained("filler", ""));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(subscriber.payloads()).map(String::length).containsExactly(600_000, 5));
+        awaitReadiness(source, 200);
+    }
+
+    @Test
+    void shouldFallBackToMqtt311AndSurviveOutagesOfTheBroker() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of());
+        MqttTestClient subscriber = subscriber(stack, "a/#");
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        FaultProxy network = cluster.add(FaultProxy.to("127.0.0.1", withoutMqtt5(mosquitto.port)));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+        device.blocking().publish(retained("a/old", "old"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + network.port(), "a/#", stack.mqttPort()));
+        assertThat(source.output()).contains("with MQTT 3.1.1");
+        awaitMetric(source, "hereabouts_source_published_total", 1);
+
+        network.cut();
+        awaitReadiness(source, 503);
+        device.publish("a/1", AT_LEAST_ONCE, "queued");
+        network.restore();
+        awaitReadiness(source, 200);
+        mosquitto.restart();
+        awaitMetric(source, "hereabouts_source_sessions_lost_total", 1);
+        awaitReadiness(source, 200);
+        cluster.add(MqttTestClient.connected(mosquitto.port, "device")).publish("a/1", AT_LEAST_ONCE, "last");
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("old", "queued", "last"));
+    }
+
+    /** Starts a proxy that changes the protocol version 5 to 6, which Mosquitto refuses as an old broker refuses 5. */
+    private int withoutMqtt5(int port) throws IOException {
+        ServerSocket server = cluster.add(new ServerSocket(0, 10, InetAddress.getLoopbackAddress()));
+        var unused = Background.run(() -> {
+            while (!server.isClosed()) {
+                try (Socket client = server.accept();
+                        Socket broker = new Socket(server.getInetAddress(), port)) {
+                    byte[] upToVersion = client.getInputStream().readNBytes(9);
+                    if (upToVersion.length == 9 && upToVersion[8] == 5) {
+                        upToVersion[8] = 6;
+                    }
+                    broker.getOutputStream().write(upToVersion);
+                    CompletableFuture.anyOf(pipe(client, broker), pipe(broker, client))
+                            .exceptionally(e -> null)
+                            .join();
+                } catch (IOException e) {
+                    // The broker is restarting, or the test has ended.
+                }
+            }
+        });
+        return server.getLocalPort();
+    }
+
+    private static CompletableFuture<Void> pipe(Socket from, Socket to) {
+        return Background.run(() -> {
+            try {
+                from.getInputStream().transferTo(to.getOutputStream());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    @Test
+    void shouldLogInOverTlsWithBothVersions() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of());
+        MqttTestClient subscriber = subscriber(stack, "#");
+        EdgeKeystore tls = EdgeKeystore.make(directory);
+        Path passwords = directory.resolve("passwords");
+        Command.run(List.of("mosquitto_passwd", "-c", "-b", passwords.toString(), "ann", "secret"))
+                .requireSuccess();
+        int port = Ports.free();
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(
+                directory,
+                "listener " + port + " 127.0.0.1",
+                "certfile " + tls.certificate(),
+                "keyfile " + tls.key(),
+                "cafile " + tls.certificate(),
+                "require_certificate true",
+                "password_file " + passwords));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+
+        // The first option changes nothing, so that source uses MQTT 5.
+        for (String option : List.of("--keepalive=30", "--mqtt311")) {
+            Jvm source = command("mqtts://127.0.0.1:" + port, "t" + option, stack.mqttPort())
+                    .arguments(option, "--source-username=ann", "--source-cafile=" + tls.certificate())
+                    .arguments("--source-cert=" + tls.certificate(), "--source-key=" + tls.key());
+            ChildProcess refused = cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "wrong"))
+                    .start());
+            assertThat(refused.awaitExit(TIMEOUT)).isOne();
+            assertThat(refused.output()).contains("the broker at 127.0.0.1:" + port, "NOT_AUTHORIZED");
+
+            ready(cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "secret"))
+                    .start()));
+            device.publish("t" + option, AT_LEAST_ONCE, option);
+            await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains(option));
+        }
+    }
+
+    @Test
+    void shouldCopyAnotherSystemOverWebSocketButNotItsOwn() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of());
+        MqttTestClient subscriber = subscriber(stack, "a/#");
+        int port = Ports.free();
+        EmbeddedStack other = cluster.add(new Cluster(Files.createDirectory(directory.resolve("other"))))
+                .startStack(List.of(), "mqtt.listeners=tcp,websocket", "mqtt.websocket.port=" + port);
+        ready(source("ws://127.0.0.1:" + port, "a/#", stack.mqttPort()));
+
+        cluster.add(MqttTestClient.connected(other.mqttPort(), "device")).publish("a/1", AT_LEAST_ONCE, "copied");
+        await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("copied"));
+
+        int secondEdge = cluster.startEdge("second").port();
+        for (ChildProcess loop : List.of(
+                source("mqtt://localhost:" + stack.mqttPort(), "b/#", stack.mqttPort()),
+                source("mqtt://localhost:" + secondEdge, "c/#", stack.mqttPort()))) {
+            assertThat(loop.awaitExit(TIMEOUT)).isOne();
+            assertThat(loop.output()).contains("Refusing to copy a system into itself");
+        }
+    }
+
+    private static Mqtt5Publish retained(String topic, String payload) {
+        return Mqtt5Publish.builder()
+                .topic(topic)
+                .qos(AT_LEAST_ONCE)
+                .retain(true)
+                .payload(payload.getBytes(UTF_8))
+                .build();
+    }
+
+    private MqttTestClient subscriber(EmbeddedStack stack, String filter) {
+        MqttTestClient client =
+                cluster.add(MqttTestClient.connected(stack.mqttPort(), "subscriber-" + UUID.randomUUID()));
+        client.subscribe(filter, AT_LEAST_ONCE);
+        return client;
+    }
+
+    private static Jvm command(String url, String filter, int edgePort) {
+        return Jvm.of("source", Hereabouts.class)
+                .small(192)
+                .arguments("source", url, "--topic=" + filter, "-p", edgePort);
+    }
+
+    private ChildProcess source(String url, String filter, int edgePort) {
+        return cluster.add(command(url, filter, edgePort).start());
+    }
+
+    private static ChildProcess ready(ChildProcess source) {
+        await().atMost(TIMEOUT).until(() -> READY.matcher(source.output()).find() || !source.isAlive());
+        assertThat(source.output()).containsPattern(READY);
+        return source;
+    }
+
+    private static Http http(ChildProcess source) {
+        Matcher ready = READY.matcher(source.output());
+        assertThat(ready.find()).isTrue();
+        return new Http(Integer.parseInt(ready.group(1)));
+    }
+
+    private static void awaitMetric(ChildProcess source, String name, double value) {
+        Http http = http(source);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(http.metrics().get(name)).isEqualTo(value));
+    }
+
+    private static void awaitReadiness(ChildProcess source, int status) {
+        Http http = http(source);
+        await().atMost(TIMEOUT).until(() -> http.status("/health/ready") == status);
+    }
+}
