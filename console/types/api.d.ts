@@ -47,6 +47,7 @@ export type RecentEvents = Schemas['Events'];
 export type Recording = Schemas['Recording'];
 export type RuleGuess = Schemas['RuleGuess'];
 export type RulePreview = Schemas['RulePreview'];
+export type DerivedReport = Schemas['DerivedReport'];
 export type RulesStatus = Schemas['RulesStatus'];
 export type SampleMessage = Schemas['SampleMessage'];
 export type Series = Schemas['Series'];

@@ -1,25 +1,319 @@
-# Rules for common devices; see docs/guides/devices.md. The first rule that matches counts.
+# Ready rules for known formats; see docs/guides/devices.md. The first rule that matches counts.
+#
+# Apply the whole file, or copy the rules that you need. The console and 'doctor' offer a rule of this file if it reads
+# a device's message, and show its comment that begins with "Check". Tests apply each rule to its sample, which consists
+# of a topic name and a payload. A rule with 'to' publishes on readings/<entity>, so the publisher needs a grant there.
 publish:
-  # Tasmota: readings, will and results. Commands on cmnd/# get no entity.
-  - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
-  - {topic: 'stat/{device}/#', entity: 'sensor/{device}'}
+  ## The Things Stack
+  # The fields are those of the device's payload formatter. The position is from there too, or else from the registry.
+  # Sample: v3/farm@ttn/devices/cow-7/up {"received_at": "2024-03-01T10:15:00.123456789Z", "uplink_message":
+  #   {"decoded_payload": {"battery": 80, "latitude": 49.4, "longitude": 8.6}}}
+  - topic: 'v3/+/devices/{device}/up'
+    each: '[has(payload.uplink_message.decoded_payload) ? payload.uplink_message.decoded_payload : {}]'
+    to: 'readings/lora/{device}'
+    entity: 'lora/{device}'
+    location:
+      lon: 'has(item.longitude) ? item.longitude : payload.uplink_message.locations.user.longitude'
+      lat: 'has(item.latitude) ? item.latitude : payload.uplink_message.locations.user.latitude'
+    time: /received_at
+  # Sample: v3/farm@ttn/devices/cow-7/join
+  - {topic: 'v3/+/devices/+/join'}
+  # Sample: v3/farm@ttn/devices/cow-7/down/queued
+  - {topic: 'v3/+/devices/+/down/#'}
+  # Sample: v3/farm@ttn/devices/cow-7/location/solved
+  - {topic: 'v3/+/devices/+/location/solved'}
+  # Sample: v3/farm@ttn/devices/cow-7/service/data
+  - {topic: 'v3/+/devices/+/service/data'}
 
-  # Zigbee2MQTT: a friendly name may contain '/', so the exceptions come first.
-  - {topic: 'zigbee2mqtt/bridge/#'}
-  - {topic: 'zigbee2mqtt/{name...}/set'}
-  - {topic: 'zigbee2mqtt/{name...}/set/+'}
-  - {topic: 'zigbee2mqtt/{name...}/get'}
-  - {topic: 'zigbee2mqtt/{name...}/get/+'}
-  - {topic: 'zigbee2mqtt/{name...}/availability', entity: 'zigbee/{name}'}
-  - {topic: 'zigbee2mqtt/{name...}', entity: 'zigbee/{name}'}
+  ## ChirpStack 4
+  # The fields and the position are those of the device's codec.
+  # Sample: application/17/device/a84041000000b001/event/up {"time": "2024-03-01T10:15:00+00:00",
+  #   "object": {"level": 41, "latitude": 49.4, "longitude": 8.6}}
+  - topic: 'application/+/device/{eui}/event/up'
+    each: '[has(payload.object) ? payload.object : {}]'
+    to: 'readings/lora/{eui}'
+    entity: 'lora/{eui}'
+    location: {lon: item.longitude, lat: item.latitude}
+    time: /time
+  # Sample: application/17/device/a84041000000b001/event/status {"time": "2024-03-01T10:15:00Z", "batteryLevel": 80}
+  - {topic: 'application/+/device/{eui}/event/status', entity: 'lora/{eui}', time: /time}
+  # Sample: application/17/device/a84041000000b001/event/txack
+  - {topic: 'application/+/device/+/event/+'}
+  # Sample: application/17/device/a84041000000b001/command/down
+  - {topic: 'application/+/device/+/command/+'}
 
-  # OwnTracks: its will is on the same topic, and has no position.
+  ## Teltonika, Codec JSON
+  # Set the tracker's data topic to teltonika/%imei%/data.
+  # Sample: teltonika/350000000000101/data {"state": {"reported": {"ts": 1709288100000, "latlng": "49.400000,8.600000",
+  #   "alt": 110, "ang": 90, "sat": 11, "sp": 41, "239": 1}}}
+  - topic: 'teltonika/{imei}/data'
+    to: 'readings/van/{imei}'
+    entity: 'van/{imei}'
+    location:
+      lon: payload.state.reported.latlng.split(',')[1]
+      lat: payload.state.reported.latlng.split(',')[0]
+    time: /state/reported/ts
+    fields:
+      speed: /state/reported/sp
+      heading: /state/reported/ang
+      altitude: /state/reported/alt
+      satellites: /state/reported/sat
+      ignition: /state/reported/239
+
+  ## Traccar, forwarded positions
+  # Set Traccar's forward.topic to traccar.
+  # Sample: traccar {"device": {"uniqueId": "401"}, "position": {"fixTime": "2024-03-01T10:15:00.000+00:00",
+  #   "valid": true, "latitude": 49.4, "longitude": 8.6, "accuracy": 0, "speed": 22, "course": 90, "attributes": {}}}
+  - topic: traccar
+    to: 'readings/vehicle/{/device/uniqueId}'
+    entity: 'vehicle/{/device/uniqueId}'
+    location:
+      when: payload.position.valid
+      lon: /position/longitude
+      lat: /position/latitude
+      accuracy: /position/accuracy
+    time: /position/fixTime
+    fields: {knots: /position/speed, heading: /position/course, attributes: /position/attributes}
+
+  ## flespi
+  # Sample: flespi/message/gw/devices/500001 {"ident": "501", "timestamp": 1709288100, "position.latitude": 49.4,
+  #   "position.longitude": 8.6, "position.speed": 41, "position.direction": 90}
+  - topic: 'flespi/message/gw/devices/#'
+    to: 'readings/van/{/ident}'
+    entity: 'van/{/ident}'
+    location:
+      when: "!('position.valid' in payload) || payload['position.valid']"
+      lon: /position.longitude
+      lat: /position.latitude
+    time: /timestamp
+    fields: {speed: /position.speed, heading: /position.direction}
+
+  ## flespi, lists of messages
+  # Sample: messages/501 [{"ident": "501", "timestamp": 1709288100, "position.latitude": 49.4,
+  #   "position.longitude": 8.6, "position.speed": 41, "position.direction": 90}]
+  - topic: 'messages/+'
+    each: payload
+    to: 'readings/van/{item.ident}'
+    entity: 'van/{item.ident}'
+    location:
+      when: "!('position.valid' in item) || item['position.valid']"
+      lon: item['position.longitude']
+      lat: item['position.latitude']
+    time: item.timestamp
+    fields: {speed: "item['position.speed']", heading: "item['position.direction']"}
+
+  ## OwnTracks
+  # Check "entity": if a user has several devices, write phone/{user}/{device}.
+  # Sample: owntracks/ann/pixel {"_type": "location", "lat": 49.4, "lon": 8.6, "acc": 12, "tst": 1709288100,
+  #   "batt": 80, "vel": 4}
   - topic: 'owntracks/{user}/{device}'
+    each: "payload['_type'] == 'location' ? [payload] : []"
+    to: 'readings/phone/{user}/{device}'
     entity: 'phone/{user}'
     location: {lon: /lon, lat: /lat, accuracy: /acc}
     time: /tst
+    fields: {battery: /batt, speed: /vel}
+  # The longer topic names have commands, and the positions of places.
+  # Sample: owntracks/ann/pixel/waypoint
+  - {topic: 'owntracks/+/+/+'}
 
-  # A GPS tracker that sends {"pos": "48.1,11.5", "ts": "20240301101500", "acc": 5}. Inaccurate fixes are no locations.
+  ## Helsinki's high-frequency positioning
+  # As in the feed, 'delay' is negative if the vehicle is late.
+  # Sample: /hfp/v2/journey/ongoing/vp/bus/0018/00640/1057/1 {"VP": {"desi": "57", "tst": "2024-03-01T10:15:00.000Z",
+  #   "lat": 49.4, "long": 8.6, "spd": 8.5, "hdg": 90, "dl": -20}}
+  - topic: '/hfp/v2/+/ongoing/vp/+/{operator}/{vehicle}/#'
+    to: 'readings/vehicle/{operator}/{vehicle}'
+    entity: 'vehicle/{operator}/{vehicle}'
+    location: {lon: /VP/long, lat: /VP/lat}
+    time: /VP/tst
+    fields: {line: /VP/desi, speed: /VP/spd, heading: /VP/hdg, delay: /VP/dl}
+  # Sample: /hfp/v2/journey/ongoing/doo/bus/0018/00640/1057/1
+  - {topic: '/hfp/v2/#'}
+  # Sample: /hfp/v1/journey/ongoing/bus/0018/00640/1057/1 {"VP": {"tst": "2024-03-01T10:15:00Z", "lat": 49.4,
+  #   "long": 8.6}}
+  - topic: '/hfp/v1/journey/+/+/{operator}/{vehicle}/#'
+    entity: 'vehicle/{operator}/{vehicle}'
+    location: {lon: /VP/long, lat: /VP/lat}
+    time: /VP/tst
+
+  ## GTFS Realtime, vehicle positions
+  # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
+  # Sample in Base64: /gtfsrt/vp/town/bus CgsKAzIuMBik1YavBhInCgExIiIKAyoBORIUDZqZRUIVmpkJQR0AALRCLQAAIEFCBQoDODAx
+  - topic: '/gtfsrt/vp/#'
+    format: gtfs-realtime
+    each: /entity
+    to: 'readings/bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
+    entity: 'bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
+    location: {lon: item.vehicle.position.longitude, lat: item.vehicle.position.latitude}
+    time: 'has(item.vehicle.timestamp) ? item.vehicle.timestamp : payload.header.timestamp'
+    fields:
+      speed: item.vehicle.position.speed
+      heading: item.vehicle.position.bearing
+      route: item.vehicle.trip.route_id
+
+  ## GBFS 2 and 3, shared vehicles
+  # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
+  # Sample: gbfs/town/free_bike_status {"last_updated": 1709288100, "data": {"bikes": [{"bike_id": "b1", "lat": 49.4,
+  #   "lon": 8.6, "is_reserved": false, "is_disabled": false, "current_range_meters": 4100}]}}
+  - topic: 'gbfs/+/free_bike_status'
+    each: /data/bikes
+    to: 'readings/bike/{item.bike_id}'
+    entity: 'bike/{item.bike_id}'
+    location: {lon: item.lon, lat: item.lat}
+    time: /last_updated
+    fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
+  # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
+  # Sample: gbfs/town/vehicle_status {"last_updated": "2024-03-01T11:15:00+01:00", "data": {"vehicles": [{"vehicle_id":
+  #   "b1", "lat": 49.4, "lon": 8.6, "is_reserved": false, "is_disabled": false, "current_range_meters": 4100}]}}
+  - topic: 'gbfs/+/vehicle_status'
+    each: /data/vehicles
+    to: 'readings/bike/{item.vehicle_id}'
+    entity: 'bike/{item.vehicle_id}'
+    location: {lon: item.lon, lat: item.lat}
+    time: /last_updated
+    fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
+
+  ## Digitraffic, AIS
+  # In AIS, the speed 102.3 and the course 360 mean that the value is unknown.
+  # Sample: vessels-v2/230999001/location {"time": 1709288100, "sog": 10.2, "cog": 90, "lon": 8.6, "lat": 49.4}
+  - topic: 'vessels-v2/{mmsi}/location'
+    to: 'readings/ship/{mmsi}'
+    entity: 'ship/{mmsi}'
+    location: {lon: /lon, lat: /lat}
+    time: /time
+    fields: {knots: 'payload.sog < 102.3 ? payload.sog : null', heading: 'payload.cog < 360 ? payload.cog : null'}
+  # Sample: vessels-v2/230999001/metadata {"name": "AURORA"}
+  - {topic: 'vessels-v2/{mmsi}/metadata', entity: 'ship/{mmsi}'}
+  # Sample: vessels-v2/status
+  - {topic: 'vessels-v2/status'}
+
+  ## NMEA 0183, RMC sentences
+  # A payload may have several sentences. The rule reads the first RMC, and does not verify its checksum.
+  # Sample: nmea/ferry1 $GNRMC,101500.00,A,4924.000,N,00836.000,E,4.1,90.0,010324,,,A*7B
+  - topic: 'nmea/{ship}'
+    each: "text.contains('RMC,') ? [text.split('RMC,')[1].split(',')] : []"
+    to: 'readings/ship/{ship}'
+    entity: 'ship/{ship}'
+    location:
+      when: item[1] == 'A'
+      lon: "(double(item[4].substring(0, 3)) + double(item[4].substring(3)) / 60.0) * (item[5] == 'W' ? -1.0 : 1.0)"
+      lat: "(double(item[2].substring(0, 2)) + double(item[2].substring(2)) / 60.0) * (item[3] == 'S' ? -1.0 : 1.0)"
+    time: >-
+      '20' + item[8].substring(4) + '-' + item[8].substring(2, 4) + '-' + item[8].substring(0, 2)
+      + 'T' + item[0].substring(0, 2) + ':' + item[0].substring(2, 4) + ':' + item[0].substring(4) + 'Z'
+    fields: {knots: 'double(item[6])', heading: 'double(item[7])'}
+
+  ## Meshtastic, JSON
+  # Chat is left out, and so are waypoints, which have the key 'expire' and the position of another place.
+  # Sample: msh/EU_868/2/json/LongFast/!0badc0de {"from": 3000000101, "type": "position", "timestamp": 1709288103,
+  #   "payload": {"latitude_i": 494000000, "longitude_i": 86000000, "time": 1709288100}}
+  - topic: 'msh/{region...}/2/json/+/+'
+    each: "payload.type in ['position', 'telemetry'] && !has(payload.payload.expire) ? [payload.payload] : []"
+    to: 'readings/node/{/from}/{/type}'
+    entity: 'node/{/from}'
+    location: {lon: item.longitude_i / 1e7, lat: item.latitude_i / 1e7}
+    time: 'has(item.time) ? item.time : payload.timestamp'
+
+  ## SenML, JSON
+  # The first record with each unit counts, at the time of the pack's first record. A relative time counts as now.
+  # Sample: senml/box1 [{"bt": 1709288160, "t": -60, "u": "%RH", "v": 41}, {"u": "Cel", "v": 20.5},
+  #   {"u": "lon", "v": 8.6}, {"u": "lat", "v": 49.4}]
+  - topic: 'senml/{box}'
+    each: '[(has(payload[0].bt) ? payload[0].bt : 0.0) + (has(payload[0].t) ? payload[0].t : 0.0)]'
+    to: 'readings/box/{box}'
+    entity: 'box/{box}'
+    location: {lon: "lookup(payload, 'u', 'lon').v", lat: "lookup(payload, 'u', 'lat').v"}
+    time: 'item >= 268435456 ? item : null'
+    fields:
+      humidity: lookup(payload, 'u', '%RH').v
+      temperature: lookup(payload, 'u', 'Cel').v
+      records: payload
+
+  ## SenML, CBOR
+  # The labels are numbers here: -3 is the base time, 6 the time, 1 the unit and 2 the value.
+  # Sample in Base64: senml-cbor/box1 hKMiGmXhqqQBYyVSSAIYKaIBY0NlbAIUogFjbG9uAvtAITMzMzMzM6IBY2xhdAL7QEizMzMzMzM=
+  - topic: 'senml-cbor/{box}'
+    format: cbor
+    each: "[('-3' in payload[0] ? payload[0]['-3'] : 0.0) + ('6' in payload[0] ? payload[0]['6'] : 0.0)]"
+    to: 'readings/box/{box}'
+    entity: 'box/{box}'
+    location: {lon: "lookup(payload, '1', 'lon')['2']", lat: "lookup(payload, '1', 'lat')['2']"}
+    time: 'item >= 268435456 ? item : null'
+    fields:
+      humidity: lookup(payload, '1', '%RH')['2']
+      temperature: lookup(payload, '1', 'Cel')['2']
+      records: payload
+
+  ## Zigbee2MQTT
+  # A friendly name may contain '/', so the exceptions come first. The time needs the setting advanced.last_seen.
+  # Sample: zigbee2mqtt/bridge/state
+  - {topic: 'zigbee2mqtt/bridge/#'}
+  # Sample: zigbee2mqtt/hall/lamp/set
+  - {topic: 'zigbee2mqtt/{name...}/set'}
+  # Sample: zigbee2mqtt/lamp/set/state
+  - {topic: 'zigbee2mqtt/{name...}/set/+'}
+  # Sample: zigbee2mqtt/lamp/get
+  - {topic: 'zigbee2mqtt/{name...}/get'}
+  # Sample: zigbee2mqtt/lamp/get/state
+  - {topic: 'zigbee2mqtt/{name...}/get/+'}
+  # Sample: zigbee2mqtt/lamp {"state": "ON", "last_seen": "2024-03-01T10:15:00.000Z"}
+  - {topic: 'zigbee2mqtt/{name}', entity: 'zigbee/{name}', time: /last_seen}
+  # Sample: zigbee2mqtt/hall/lamp/availability {"state": "online"}
+  - {topic: 'zigbee2mqtt/{name...}/availability', entity: 'zigbee/{name}'}
+  # Check that the rules for zigbee2mqtt/bridge/#, /set, /get and /availability come first, as this rule matches them.
+  # Sample: zigbee2mqtt/hall/lamp {"state": "ON", "last_seen": 1709288100000}
+  - {topic: 'zigbee2mqtt/{name...}', entity: 'zigbee/{name}', time: /last_seen}
+
+  ## Tasmota
+  # Check "time-zone": it must be the zone that is set in the device.
+  # Sample: tele/plug/SENSOR {"Time": "2024-03-01T11:15:00", "ENERGY": {"Total": 81.5, "Power": 41}}
+  - topic: 'tele/{device}/SENSOR'
+    to: 'readings/sensor/{device}'
+    entity: 'sensor/{device}'
+    time: /Time
+    time-zone: '+01:00'
+    fields: {power: /ENERGY/Power, energy: /ENERGY/Total, sensors: payload}
+  # Sample: tele/plug/LWT Offline
+  - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
+  # Sample: stat/plug/POWER ON
+  - {topic: 'stat/{device}/#', entity: 'sensor/{device}'}
+  # Sample: cmnd/plug/POWER ON
+  - {topic: 'cmnd/#'}
+  # Sample: tasmota/discovery/0200000000A1/config
+  - {topic: 'tasmota/discovery/#'}
+
+  ## Sensor.Community
+  # The firmware posts this JSON over HTTP, so a gateway must publish it.
+  # Sample: airrohr/9900081 {"esp8266id": "9900081", "sensordatavalues": [{"value_type": "SDS_P1", "value": "41.00"},
+  #   {"value_type": "SDS_P2", "value": "7.10"}]}
+  - topic: 'airrohr/+'
+    to: 'readings/air/{/esp8266id}'
+    entity: 'air/{/esp8266id}'
+    fields:
+      pm10: double(lookup(payload.sensordatavalues, 'value_type', 'SDS_P1').value)
+      pm25: double(lookup(payload.sensordatavalues, 'value_type', 'SDS_P2').value)
+
+  ## TeslaMate
+  # Sample: teslamate/cars/1/location {"latitude": 49.4, "longitude": 8.6}
+  - {topic: 'teslamate/cars/{car}/location', entity: 'tesla/{car}', location: {lon: /longitude, lat: /latitude}}
+  # A parked car has an empty speed.
+  # Sample: teslamate/cars/1/speed 41
+  - topic: 'teslamate/cars/{car}/speed'
+    to: 'readings/tesla/{car}/speed'
+    entity: 'tesla/{car}'
+    fields: {speed: "text == '' ? 0.0 : double(text)"}
+  # Sample: teslamate/cars/1/battery_level 80
+  - topic: 'teslamate/cars/{car}/battery_level'
+    to: 'readings/tesla/{car}/battery'
+    entity: 'tesla/{car}'
+    fields: {battery: double(text)}
+  # Check that the rules for location, speed and battery_level come first, as this rule matches them.
+  # Sample: teslamate/cars/1/latitude 49.4
+  - {topic: 'teslamate/cars/#'}
+
+  ## A position in a string
+  # Inaccurate fixes are no locations.
+  # Sample: gps/7 {"pos": "49.4,8.6", "ts": "20240301101500", "acc": 5}
   - topic: 'gps/{id}'
     entity: 'van/{id}'
     location:
@@ -29,20 +323,15 @@ publish:
       accuracy: /acc
     time: /ts
 
-  # The Things Stack, forwarded by an MQTT bridge. The position is from the device's payload formatter.
-  - topic: 'v3/+/devices/+/up'
-    entity: 'lora/{/end_device_ids/device_id}'
-    location:
-      lon: /uplink_message/decoded_payload/longitude
-      lat: /uplink_message/decoded_payload/latitude
-    time: /received_at
-
-  # Helsinki's buses and trams (high-frequency positioning, version 1)
-  - topic: '/hfp/v1/journey/+/+/{operator}/{vehicle}/#'
-    entity: 'vehicle/{operator}/{vehicle}'
-    location: {lon: /VP/long, lat: /VP/lat}
-    time: /VP/tst
-
-  # ESPHome: last, since its topics begin with any name.
+  ## ESPHome
+  # These rules are last, because their topic names begin with any name.
+  # Sample: homeassistant/sensor/porch/temperature/config
+  - {topic: 'homeassistant/#'}
+  # Sample: esphome/discover/porch
+  - {topic: 'esphome/discover/#'}
+  # Sample: porch/sensor/temperature/state 21.5
   - {topic: '{node}/sensor/+/state', entity: 'sensor/{node}'}
+  # Sample: porch/binary_sensor/door/state ON
   - {topic: '{node}/binary_sensor/+/state', entity: 'sensor/{node}'}
+  # Sample: porch/switch/light/state ON
+  - {topic: '{node}/switch/+/state', entity: 'sensor/{node}'}

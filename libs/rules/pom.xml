@@ -76,4 +76,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The console offers the same ready rules that users apply as a file. -->
+      <resource>
+        <directory>../../docs/examples</directory>
+        <includes>
+          <include>devices.yaml</include>
+        </includes>
+        <targetPath>META-INF/hereabouts</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

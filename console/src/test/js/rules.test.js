@@ -78,6 +78,15 @@ describe('ruleforms.js', () => {
         assert.deepEqual(hiddenKeys(FORMS.device.fields, keys), ['location.height', 'future']);
     });
 
+    it('should edit the keys of derived publications, and keep those that are not edited', () => {
+        const format = { protobuf: { descriptor: 'AA==', message: 'a.B' } };
+        const keys = { topic: 't', format, each: '/all', to: 'a/{item.id}', fields: { 'a.b': 'item.x' } };
+        assert.deepEqual(hiddenKeys(FORMS.device.fields, keys), []);
+        assert.deepEqual(edited(FORMS.device.fields, keys, { to: 'b' }), { ...keys, to: 'b' });
+        const changed = edited(FORMS.device.fields, keys, { format: 'cbor', each: 'payload', fields: '{"y": "/y"}' });
+        assert.deepEqual(changed, { ...keys, format: 'cbor', each: 'payload', fields: { y: '/y' } });
+    });
+
     it('should keep a value that its field cannot show, and the spelling of an unchanged value', () => {
         const keys = { ...sites({ categories: ['stop'], references: ['zone/1'] }), detect: ['enter', 'inside'] };
         assert.deepEqual(edited(FORMS.sites.fields, keys, { distance: '12.5' }), { ...keys, distance: 12.5 });

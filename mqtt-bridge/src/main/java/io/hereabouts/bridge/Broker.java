@@ -156,7 +156,15 @@ public final class Broker {
     /** Creates the HTTP routes for operators. */
     public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
         return new EdgeRoutes(
-                lifecycle.health(), config, metrics, security, sessions, clients, unrecognized, fieldEdges);
+                lifecycle.health(),
+                config,
+                metrics,
+                security,
+                sessions,
+                clients,
+                unrecognized,
+                devices.problems(),
+                fieldEdges);
     }
 
     /**

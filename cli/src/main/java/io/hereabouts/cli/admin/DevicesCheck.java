@@ -1,6 +1,7 @@
 package io.hereabouts.cli.admin;
 
 import io.hereabouts.cli.common.Plural;
+import io.hereabouts.edgeapi.admin.DerivedReport;
 import io.hereabouts.edgeapi.admin.Edges;
 import io.hereabouts.edgeapi.admin.SampleMessage;
 import io.hereabouts.rules.guess.Preview;
@@ -38,6 +39,20 @@ final class DevicesCheck {
                         new Check(NAME, Check.State.HINT, describe(guesses), (System.nanoTime() - begin) / 1_000_000));
     }
 
+    /** Returns a warning for each publish rule that has recently left out items on an edge. */
+    static List<Check> problems(Edges edges) {
+        try {
+            return edges.summaries().stream()
+                    .flatMap(edge -> edge.ruleProblems().stream()
+                            .map(problem ->
+                                    "on edge " + edge.id() + ", the rule " + problem.name() + " " + problem.text()))
+                    .map(detail -> new Check("publish", Check.State.WARNING, detail, 0))
+                    .toList();
+        } catch (HttpStatusException reportedByRun) {
+            return List.of();
+        }
+    }
+
     /** Returns one line of advice, followed by YAML that can be pasted below the key {@code publish}. */
     static String describe(List<RuleGuess> guesses) {
         List<String> lines = new ArrayList<>();
@@ -50,6 +65,7 @@ final class DevicesCheck {
                             Stream.of(Plural.of(guess.messages(), "message", "messages") + ", such as one on "
                                     + message.topic() + " from client " + message.client() + "."),
                             values(preview).stream(),
+                            Stream.ofNullable(preview.derived()).flatMap(DevicesCheck::derived),
                             preview.problems().stream(),
                             guess.doubts().stream())
                     .flatMap(sentences -> sentences)
@@ -59,6 +75,15 @@ final class DevicesCheck {
             lines.add("  # The console lists " + Plural.of(guesses.size() - MAX_SHOWN, "more rule.", "more rules."));
         }
         return String.join(System.lineSeparator(), lines);
+    }
+
+    private static Stream<String> derived(DerivedReport report) {
+        return Stream.concat(
+                report.publications().stream()
+                        .limit(1)
+                        .map(first -> "The rule derives " + Plural.of(report.count(), "publication", "publications")
+                                + ", such as " + first.payload() + " on " + first.topic() + "."),
+                report.problems().stream().limit(1).map(problem -> "The rule leaves out " + problem + "."));
     }
 
     private static Optional<String> values(Preview preview) {

@@ -16,9 +16,11 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +40,10 @@ public final class DevicesCommand {
             name = "try",
             description = {
                 "Applies the publish rules to one message.",
-                "Prints the rule that matches, and the entity and location that the rule extracts. With"
+                "Prints the rule that matches, and the values or publications that the rule derives. With"
                         + " --file, nothing has to be running. See docs/guides/devices.md.",
-                "The exit code is 0 if a rule matches and finds all its values, and 1 otherwise."
+                "The exit code is 0 if a rule matches and finds all its values, and 1 otherwise. A rule with 'to' must"
+                        + " leave out no item."
             },
             footer = "hereabouts devices try -f rules.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
     static final class Try implements Callable<Integer> {
@@ -53,7 +56,13 @@ public final class DevicesCommand {
                 paramLabel = "PAYLOAD",
                 arity = "0..1",
                 description = "payload of the message; default: empty")
-        private String payload = "";
+        private @Nullable String payload;
+
+        @Option(
+                names = "--payload-file",
+                paramLabel = "FILE",
+                description = "a file with the payload, which may be binary, in place of PAYLOAD")
+        private @Nullable Path payloadFile;
 
         @Option(
                 names = {"-f", "--file"},
@@ -84,16 +93,22 @@ public final class DevicesCommand {
         public Integer call() throws InputException, InvalidSettingsException, FailedException {
             TopicName name = InputException.checked("", () -> TopicName.parse(topic));
             RuleReport report = read(options.load())
-                    .report(new DeviceMessage(
-                            name.value(),
-                            StandardCharsets.UTF_8.encode(payload),
-                            client,
-                            user,
-                            System.currentTimeMillis()));
-            return findings.report(
-                    report,
-                    report.lines(),
-                    report.rule() != null && report.missing().isEmpty());
+                    .report(new DeviceMessage(name.value(), readPayload(), client, user, System.currentTimeMillis()));
+            return findings.report(report, report.lines(), report.succeeded());
+        }
+
+        private ByteBuffer readPayload() throws InputException {
+            if (payloadFile == null) {
+                return StandardCharsets.UTF_8.encode(Objects.requireNonNullElse(payload, ""));
+            }
+            if (payload != null) {
+                throw new InputException("give either PAYLOAD or --payload-file, not both");
+            }
+            try {
+                return ByteBuffer.wrap(Files.readAllBytes(payloadFile));
+            } catch (IOException e) {
+                throw InputException.unreadable(payloadFile, e);
+            }
         }
 
         private DeviceRules read(StackSettings settings)

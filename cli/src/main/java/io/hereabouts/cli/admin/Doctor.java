@@ -101,6 +101,7 @@ final class Doctor {
             checks.addAll(new RulesCheck(wiring).run());
         }
         RefusalsCheck.run(edges()).ifPresent(checks::add);
+        checks.addAll(DevicesCheck.problems(edges()));
         DevicesCheck.run(edges()).ifPresent(checks::add);
         return checks;
     }

@@ -84,6 +84,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     List.of(FieldDoctor.edge(settings)), mqtt.credentials().authorization());
             List<Check> checks = new ArrayList<>(FieldDoctor.examine(field.get()));
             RefusalsCheck.run(edge).ifPresent(checks::add);
+            checks.addAll(DevicesCheck.problems(edge));
             DevicesCheck.run(edge).ifPresent(checks::add);
             return checks;
         }

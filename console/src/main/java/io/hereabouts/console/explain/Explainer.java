@@ -115,8 +115,12 @@ public final class Explainer {
             general.add(withoutSubscriptions(report));
         }
         edge.map(Diagnosis::client).flatMap(Explainer::lastDrop).ifPresent(general::add);
-        return new Answer(
-                Verdict.of(general, paths), paths, edge.map(Diagnosis::client).orElse(null), rule.orElse(null));
+        Verdict verdict = Verdict.of(general, paths);
+        if (rule.map(RuleReport::derived).isPresent()) {
+            verdict = verdict.withNote("this answer is about the unchanged message; to ask about a publication that its"
+                    + " device rule derives, give that publication's topic name, entity, location and payload");
+        }
+        return new Answer(verdict, paths, edge.map(Diagnosis::client).orElse(null), rule.orElse(null));
     }
 
     private static EdgeReport ask(String client, Question question, Asker asker) {

@@ -91,6 +91,11 @@ public record Verdict(Outcome outcome, String reason, List<String> notes) {
         return new Verdict(outcome, texts.get(0), texts.subList(1, texts.size()));
     }
 
+    Verdict withNote(String note) {
+        return new Verdict(
+                outcome, reason, Stream.concat(notes.stream(), Stream.of(note)).toList());
+    }
+
     /** Returns whether the client would get the message, either at once or when it reconnects. */
     public boolean reachesClient() {
         return outcome == Outcome.DELIVERED || outcome == Outcome.QUEUED;

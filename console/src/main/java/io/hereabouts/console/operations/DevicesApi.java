@@ -18,6 +18,7 @@ import io.hereabouts.rules.guess.RuleGuess;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,7 +36,8 @@ final class DevicesApi {
 
     private static final int MAX_RULE_CHARACTERS = 16 << 10;
 
-    private record Guesses(List<RuleGuess> guesses, @Nullable String next, Set<String> unreachable) {}
+    private record Guesses(
+            List<RuleGuess> guesses, @Nullable String next, Set<String> unreachable, List<RuleProblem> problems) {}
 
     private record Trial(@Nullable JsonNode rule, @Nullable Given message) {}
 
@@ -68,7 +70,10 @@ final class DevicesApi {
     private Guesses unrecognized(Request request) {
         Edges.Listing<Unrecognized> messages = edges.apply(request).unrecognized();
         Page<RuleGuess> page = request.paging().pageOfRanking(RuleGuess.of(messages.items()), Request.JSON);
-        return new Guesses(page.items(), page.next(), messages.unreachable().keySet());
+        List<RuleProblem> problems = edges.apply(request).summaries().stream()
+                .flatMap(edge -> edge.ruleProblems().stream())
+                .toList();
+        return new Guesses(page.items(), page.next(), messages.unreachable().keySet(), problems);
     }
 
     private Preview preview(Request request) {

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.devices.RuleProblems;
 import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.relay.FieldEdges;
@@ -67,6 +68,7 @@ public final class EdgeRoutes {
     private final SessionService sessions;
     private final ClientReports clients;
     private final UnrecognizedMessages unrecognized;
+    private final RuleProblems ruleProblems;
     private final Optional<FieldEdges> fieldEdges;
 
     /** The limit on concurrent requests, which keeps some threads of the endpoint free for health checks. */
@@ -80,6 +82,7 @@ public final class EdgeRoutes {
             SessionService sessions,
             ClientReports clients,
             UnrecognizedMessages unrecognized,
+            RuleProblems ruleProblems,
             Optional<FieldEdges> fieldEdges) {
         this.health = health;
         this.metrics = metrics;
@@ -89,6 +92,7 @@ public final class EdgeRoutes {
         this.sessions = sessions;
         this.clients = clients;
         this.unrecognized = unrecognized;
+        this.ruleProblems = ruleProblems;
         this.fieldEdges = fieldEdges;
     }
 
@@ -163,7 +167,8 @@ public final class EdgeRoutes {
                         .withPrefix(UplinkProtocol.CLIENT_PREFIX)
                         .map(this::fieldEdge)
                         .toList(),
-                refusals.recent());
+                refusals.recent(),
+                ruleProblems.list());
     }
 
     private EdgeSummary.Field fieldEdge(ClientDirectory.Entry session) {

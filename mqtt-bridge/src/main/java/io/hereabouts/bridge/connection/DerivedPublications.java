@@ -189,7 +189,7 @@ final class DerivedPublications {
             if (!reserveMemory(bytes + (long) WAITING_BYTES * publications.size())) {
                 return;
             }
-            derivation.problems().forEach(one -> leaveOut(one.index(), one.items(), one.reason()));
+            derivation.problems().forEach(one -> leaveOut(one.index(), one.items(), one.key() + ": " + one.reason()));
             write();
         }
 

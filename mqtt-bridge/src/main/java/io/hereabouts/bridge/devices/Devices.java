@@ -9,6 +9,7 @@ import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.settings.WatchedFile;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** Provides the publish rules and the named subscriptions that an edge uses at the moment. Thread-safe. */
@@ -17,11 +18,12 @@ public final class Devices {
     private final Optional<RulesFollower> stored;
     private final Optional<WatchedFile<RuleSet>> file;
 
-    private final RuleProblems problems = new RuleProblems();
+    private final RuleProblems problems = new RuleProblems(InstantSource.system());
 
     private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file) {
         this.stored = stored;
         this.file = file;
+        onChange(problems::clear);
     }
 
     /**

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the example rules for devices on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
+/** Tests publish rules on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
 class DeviceRulesIT {
 
     private static final String SECURITY =
@@ -55,6 +55,25 @@ class DeviceRulesIT {
                 subscribe: [{topics: '#', geofences: true}]
               own:
                 publish: [{topics: '#', about: {entities: ['sensor/${username}', 'meter/${username}']}}]
+            """;
+    private static final String RULES =
+            """
+            publish:
+              - {topic: '{kind}/state', entity: '{kind}/{username}'}
+              - %s
+              - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
+              - topic: 'owntracks/{user}/{device}'
+                entity: 'phone/{user}'
+                location: {lon: /lon, lat: /lat, accuracy: /acc}
+                time: /tst
+              - topic: 'gps/{id}'
+                entity: 'van/{id}'
+                location:
+                  when: payload.acc < 100
+                  lat: payload.pos.split(',')[0]
+                  lon: payload.pos.split(',')[1]
+                  accuracy: /acc
+                time: /ts
             """;
     private static final String IN_BERLIN =
             "{\"_type\":\"location\",\"lon\":13.4,\"lat\":52.5,\"tst\":1700000000,\"acc\":12}";
@@ -270,10 +289,7 @@ class DeviceRulesIT {
     }
 
     private Path writeRules(String extra) throws IOException {
-        String rules = Files.readString(Path.of("../../docs/examples/devices.yaml"))
-                .replace(
-                        "publish:\n",
-                        "publish:\n  - {topic: '{kind}/state', entity: '{kind}/{username}'}\n  - " + extra + "\n");
+        String rules = RULES.formatted(extra);
         return Files.move(
                 Files.writeString(directory.resolve("next.yaml"), rules),
                 directory.resolve("rules.yaml"),

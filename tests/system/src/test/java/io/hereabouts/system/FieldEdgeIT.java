@@ -254,7 +254,7 @@ class FieldEdgeIT {
         MqttTestClient local = stack.subscriber(van.port(), "tele/#");
         long before = anHourAgo.millis();
 
-        local.publish("tele/plug/SENSOR", QOS_1, "late");
+        local.publish("tele/plug/STATE", QOS_1, "late");
 
         awaitPayloads(office, "late");
         awaitPayloads(local, "late");

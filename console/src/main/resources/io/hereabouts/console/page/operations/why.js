@@ -49,7 +49,11 @@ function checks({ subscription, steps }) {
 }
 
 /** @param {NonNullable<Answer<'post', 'explain'>['deviceRule']>} report */
-function deviceRule({ rule, entity, location, missing }) {
+function deviceRule({ rule, entity, location, missing, derived }) {
+    if (derived) {
+        const topics = derived.publications.map(({ topic }) => topic).join(', ');
+        return pairs(Object.entries({ 'Device rule': rule, 'Also publishes on': topics || 'nothing' }));
+    }
     const values = { 'Device rule': rule, Entity: entity ?? missing.entity, Location: location ?? missing.location };
     return pairs(Object.entries(values));
 }

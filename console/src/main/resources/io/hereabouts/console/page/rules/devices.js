@@ -110,7 +110,7 @@ function card(guess) {
                 h('pre', message.payload.slice(0, MAX_PAYLOAD) || '(no payload)', isCut && '…'),
                 others.length > 0 && h('p.hint', `Also on ${others.join(', ')}`),
             ),
-            h('div.reading.stack', h('p.hint', 'The guessed rule reads'), reading(preview), h('code.hint', yaml)),
+            h('div.reading.stack', h('p.hint', 'The guessed rule reads'), reading(preview, 2), h('code.hint', yaml)),
         ),
         h(
             'div.stack',
@@ -180,6 +180,7 @@ async function load() {
     askedAt = performance.now();
     try {
         const answer = await get('devices/unrecognized');
+        book.publishProblems = answer.problems;
         guesses = answer.guesses;
         warning = answer.unreachable.length ? `The edge ${answer.unreachable.join(', ')} does not answer.` : '';
     } catch (error) {

@@ -12,9 +12,9 @@ import { parseForeign } from '../common/values.js';
 /**
  * The rules as they were last read. Each of `version` and `status` is null until it has been read.
  *
- * @type {{version: number | null, rules: Rule[], status: RulesStatus | null}}
+ * @type {{version: number | null, rules: Rule[], status: RulesStatus | null, publishProblems: RulesStatus['problems']}}
  */
-export const book = { version: null, rules: [], status: null };
+export const book = { version: null, rules: [], status: null, publishProblems: [] };
 
 /** Thrown instead of saving a rule that is no longer as the user has seen it. */
 export class Conflict extends Error {
@@ -31,7 +31,9 @@ export const isEditable = () => !book.status?.file;
 
 /** @param {Rule} rule */
 export const problemsOf = (rule) =>
-    book.status?.problems.filter(({ key, name }) => key === rule.key && name === rule.name) ?? [];
+    [...(book.status?.problems ?? []), ...book.publishProblems].filter(
+        ({ key, name }) => key === rule.key && name === rule.name,
+    );
 
 /**
  * Returns the status of a webhook, or undefined for any other rule.

@@ -66,6 +66,17 @@ const TYPES = {
     text: { read: scalar, write: (text) => text },
     // A text that is no number stays a text, which the server reads as an expression or refuses.
     number: { read: scalar, write: (text) => (/^\d{1,15}(\.\d+)?$/.test(text) ? Number(text) : text) },
+    // A mapping is edited as JSON. Any other text stays a text, which the server accepts as a name or refuses.
+    mapping: {
+        read: (value) => (isMapping(value) ? JSON.stringify(value) : scalar(value)),
+        write(text) {
+            try {
+                return JSON.parse(text);
+            } catch {
+                return text;
+            }
+        },
+    },
     list: { read: joined, write: itemsOf },
     events: { read: joined, write: (text) => text },
     collection: { read: scalar, write: (text) => text },
@@ -349,6 +360,29 @@ export const FORMS = {
                 name: 'location.when',
                 label: 'Accept the position only if',
                 example: 'payload.acc < 100',
+                isRare: true,
+            },
+            {
+                name: 'to',
+                label: 'Topic name of new publications',
+                example: 'bikes/{item.id}',
+                hint: 'The message stays as it is, and the rule publishes JSON. The next three options need this.',
+                isRare: true,
+            },
+            {
+                name: 'format',
+                label: 'Format of the payload',
+                type: 'mapping',
+                placeholder: 'json',
+                hint: 'json, cbor, gtfs-realtime, or {"protobuf": {"descriptor": "<Base64>", "message": "<name>"}}',
+                isRare: true,
+            },
+            { name: 'each', label: 'List whose elements become "item"', example: '/data/bikes', isRare: true },
+            {
+                name: 'fields',
+                label: 'Fields of the new payload',
+                type: 'mapping',
+                example: '{"range": "item.meters"}',
                 isRare: true,
             },
         ],

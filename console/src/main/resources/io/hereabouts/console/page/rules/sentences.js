@@ -121,6 +121,12 @@ function publish(keys) {
         textAt(keys, key),
     );
     const reads = [entity && say`the entity ${code(entity)}`, lat && say`the position ${code(lat)}, ${code(lon)}`];
+    if (keys.to != null) {
+        const source =
+            keys.each == null ? 'each message' : say`each item of ${code(textAt(keys, 'each'))} in the messages`;
+        const about = entity && say`, about the entity ${code(entity)}`;
+        return say`Publishes ${source} on ${code(topic)} as JSON on ${code(textAt(keys, 'to'))}${about}.`;
+    }
     return entity || lat
         ? say`Reads ${series(reads.filter(Boolean), 'and')} from the messages on ${code(topic)}.`
         : say`Leaves the messages on ${code(topic)} without an entity.`;

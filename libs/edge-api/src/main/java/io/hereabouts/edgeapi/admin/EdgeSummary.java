@@ -1,5 +1,6 @@
 package io.hereabouts.edgeapi.admin;
 
+import io.hereabouts.runtime.kafka.RuleProblem;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param dropped the number of dropped messages for each reason
  * @param fieldEdges the field edges that use this edge as their uplink
  * @param refusals the latest refusals of the last hour, the newest first
+ * @param ruleProblems the publish rules that have recently left out items; the texts are safe to print
  */
 public record EdgeSummary(
         String id,
@@ -30,7 +32,8 @@ public record EdgeSummary(
         @Nullable Long lag,
         Map<String, Long> dropped,
         List<Field> fieldEdges,
-        List<Refusal> refusals) {
+        List<Refusal> refusals,
+        List<RuleProblem> ruleProblems) {
 
     /**
      * The packets or connections of one client that the edge has refused for the same reason. All texts are shortened
@@ -70,6 +73,7 @@ public record EdgeSummary(
                 null,
                 null,
                 Map.of(),
+                List.of(),
                 List.of(),
                 List.of());
     }

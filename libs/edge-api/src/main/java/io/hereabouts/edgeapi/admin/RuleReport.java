@@ -3,6 +3,7 @@ package io.hereabouts.edgeapi.admin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param accuracy the accuracy in meters
  * @param time the time in the format of RFC 3339
  * @param missing for each value that could not be derived, the reason, by the name of that value
+ * @param derived null unless the rule has {@code to}. Such a rule adds no values to the message itself.
  */
 public record RuleReport(
         @Nullable String rule,
@@ -21,14 +23,24 @@ public record RuleReport(
         @Nullable String location,
         @Nullable Float accuracy,
         @Nullable String time,
-        Map<String, String> missing) {
+        Map<String, String> missing,
+        @Nullable DerivedReport derived) {
 
     public RuleReport {
         missing = Map.copyOf(missing);
     }
 
+    /** Returns whether a rule matches, finds all values of the message itself, and leaves out no item. */
+    public boolean succeeded() {
+        return rule != null && missing.isEmpty() && (derived == null || derived.leftOut() == 0);
+    }
+
     /** Formats the report with one line for each value. */
     public List<String> lines() {
+        if (derived != null) {
+            return Stream.concat(Stream.of(line("rule", rule)), derived.lines().stream())
+                    .toList();
+        }
         List<String> lines =
                 new ArrayList<>(List.of(line("rule", rule), line("entity", entity), line("location", location)));
         if (location != null) {

@@ -1,9 +1,15 @@
 package io.hereabouts.rules.device;
 
+import io.hereabouts.edgeapi.admin.DerivedReport;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,4 +42,40 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
      * @param items how many items were left out for this reason, which are consecutive; 1 for the whole input
      */
     public record Problem(@Nullable Integer index, String key, String reason, int items) {}
+
+    /**
+     * Describes the first publications and problems for people.
+     *
+     * @param place formats a location
+     */
+    public DerivedReport report(Function<Location, String> place) {
+        return new DerivedReport(
+                publications.size(),
+                publications.stream()
+                        .limit(DerivedReport.MAX_LISTED)
+                        .map(one -> describe(one, place))
+                        .toList(),
+                problems.stream().mapToInt(Problem::items).sum(),
+                problems.stream()
+                        .limit(DerivedReport.MAX_LISTED)
+                        .map(one -> (one.index() == null ? "" : "item " + one.index() + ", ") + one.key() + ": "
+                                + one.reason())
+                        .toList());
+    }
+
+    private static DerivedReport.Publication describe(Derived one, Function<Location, String> place) {
+        Metadata read = one.metadata();
+        List<String> missing = new ArrayList<>();
+        read.problems().forEach((value, reason) -> missing.add(value + ": " + reason));
+        one.missingFields().forEach((name, reason) -> missing.add("field " + name + ": " + reason));
+        return new DerivedReport.Publication(
+                one.index(),
+                one.topic().value(),
+                read.entity() == null ? null : read.entity().value(),
+                read.location() == null ? null : place.apply(read.location().location()),
+                read.time().isEmpty() ? null : Timestamps.format(read.time().getAsLong()),
+                MissingValueException.shortened(
+                        StandardCharsets.UTF_8.decode(one.payload().duplicate()).toString()),
+                missing);
+    }
 }

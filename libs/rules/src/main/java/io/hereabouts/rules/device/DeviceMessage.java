@@ -3,8 +3,10 @@ package io.hereabouts.rules.device;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.edgeapi.admin.SampleMessage;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -19,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival)
         implements MappingInput {
+
+    /** Converts a sample. Throws an {@link IllegalArgumentException} if its binary payload is not in Base64. */
+    public static DeviceMessage of(SampleMessage sample) {
+        long arrival = Instant.parse(sample.at()).toEpochMilli();
+        return new DeviceMessage(sample.topic(), sample.bytes(), sample.client(), sample.user(), arrival);
+    }
 
     @Override
     public JsonNode variable(String name) {

@@ -2,6 +2,7 @@ package io.hereabouts.rules.device;
 
 import io.hereabouts.edgeapi.admin.RuleReport;
 import io.hereabouts.edgeapi.subscription.ConstraintParser;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -107,7 +108,7 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
     public RuleReport report(DeviceMessage message) {
         PublishRule.Match match = match(message);
         if (match == null) {
-            return new RuleReport(null, null, null, null, null, Map.of());
+            return new RuleReport(null, null, null, null, null, Map.of(), null);
         }
         Metadata read = match.metadata();
         ReportedLocation at = read.location();
@@ -117,6 +118,7 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
                 at == null ? null : at.location().toString(),
                 at == null || at.accuracy() == 0 ? null : at.accuracy(),
                 read.time().isEmpty() ? null : Timestamps.format(read.time().getAsLong()),
-                read.problems());
+                read.problems(),
+                match.derives() ? match.derive().report(Location::toString) : null);
     }
 }

@@ -165,17 +165,17 @@ public final class Mapping {
 
     /** Makes the publications of one input. A bad item does not affect the others. */
     public Derivation derive(MappingInput input) {
-        return derive(input, List.of(), 0);
+        return derive(input, List.of(), 0, MAX_ITEMS);
     }
 
-    Derivation derive(MappingInput input, List<String> levels, int addedBytes) {
+    Derivation derive(MappingInput input, List<String> levels, int addedBytes, int maxItems) {
         Evaluation evaluation = new Evaluation(input, levels, format, addedBytes);
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>(0);
         if (each == null) {
             deriveItem(evaluation, null, publications, problems);
         } else {
-            deriveItems(evaluation, each, publications, problems);
+            deriveItems(evaluation, each, maxItems, publications, problems);
         }
         try {
             evaluation.checkDecoded();
@@ -187,7 +187,7 @@ public final class Mapping {
     }
 
     private void deriveItems(
-            Evaluation evaluation, RuleValue list, List<Derived> publications, List<Problem> problems) {
+            Evaluation evaluation, RuleValue list, int maxItems, List<Derived> publications, List<Problem> problems) {
         JsonNode items;
         try {
             items = list.json(evaluation);
@@ -201,7 +201,7 @@ public final class Mapping {
         }
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
-            String excess = exceededLimit(i, bytes, evaluation);
+            String excess = exceededLimit(i, maxItems, bytes, evaluation);
             if (excess != null) {
                 problems.add(new Problem(i, "each", excess, items.size() - i));
                 return;
@@ -211,9 +211,9 @@ public final class Mapping {
         }
     }
 
-    private static @Nullable String exceededLimit(int items, long bytes, Evaluation evaluation) {
-        if (items == MAX_ITEMS) {
-            return "a message may have " + MAX_ITEMS + " items";
+    private static @Nullable String exceededLimit(int items, int maxItems, long bytes, Evaluation evaluation) {
+        if (items == maxItems) {
+            return (items == MAX_ITEMS ? "a message may have " : "this preview has tried only ") + items + " items";
         }
         if (bytes > MAX_TOTAL_BYTES) {
             return "the publications of one message may have " + MAX_TOTAL_BYTES + " bytes";

@@ -120,7 +120,7 @@ final class ProtobufFormat implements PayloadFormat {
      */
     private static long countValues(CodedInputStream input, Descriptor type, int depth)
             throws IOException, MissingValueException {
-        long values = VALUES_PER_MESSAGE + type.getFields().size();
+        long values = (long) VALUES_PER_MESSAGE + type.getFields().size();
         for (int tag = input.readTag(); tag != 0 && depth <= MAX_DEPTH && values <= MAX_TOKENS; tag = input.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);

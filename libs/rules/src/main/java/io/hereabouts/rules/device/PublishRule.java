@@ -109,7 +109,12 @@ public final class PublishRule {
          * @param addedBytes the bytes that the caller will add to each publication, which count toward the size limits
          */
         public Derivation derive(int addedBytes) {
-            return mapping.derive(message, levels, addedBytes);
+            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS);
+        }
+
+        /** Derives like {@link #derive()}, but reports the items after the first {@code maxItems} as left out. */
+        public Derivation deriveFirst(int maxItems) {
+            return mapping.derive(message, levels, 0, Math.min(maxItems, Mapping.MAX_ITEMS));
         }
 
         /**

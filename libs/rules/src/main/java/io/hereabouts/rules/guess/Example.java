@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.edgeapi.admin.SampleMessage;
 import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.runtime.table.JsonColumns;
 import io.hereabouts.runtime.table.TableSample;
 import java.time.Instant;
@@ -127,6 +128,10 @@ record Example(
 
     SampleMessage message() {
         return source.message();
+    }
+
+    DeviceMessage input() {
+        return DeviceMessage.of(message());
     }
 
     /** Returns the value of a field without surrounding white space, or an empty string. */

@@ -13,6 +13,7 @@ import java.time.temporal.TemporalAccessor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -41,6 +42,7 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
         List<FixTimeGuess> candidates = Stream.concat(named.stream(), example.fields().columns().stream())
                 .distinct()
                 .filter(column -> MAYBE_TIME.matcher(example.value(column)).matches())
+                .sorted(Comparator.comparingInt(FixTimeGuess::rank))
                 .limit(MAX_CANDIDATES)
                 .flatMap(column -> read(example, column).stream())
                 // Any large number, such as a serial number, can be read as a time since 1970.
@@ -51,6 +53,12 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
         return candidates.stream().filter(FixTimeGuess::isRecent).findFirst().or(() -> candidates.stream()
                 .filter(guess -> !guess.age().isNegative())
                 .min(Comparator.comparing(FixTimeGuess::age)));
+    }
+
+    /** Prefers the time of the fix to the time at which a server has received it, which can be much later. */
+    private static int rank(String column) {
+        String name = Example.name(column).toLowerCase(Locale.ROOT);
+        return name.contains("fix") ? 0 : name.contains("server") ? 2 : 1;
     }
 
     private static Optional<FixTimeGuess> read(Example example, String column) {

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 /**
  * Groups messages by a guessed topic pattern, such as {@code gps/{device}} for {@code gps/van7}. Stateless.
  *
- * <p>A message on which a rule has failed gets the pattern of that rule, and a message of a well-known product gets the
- * pattern of its {@link Convention}. In any other topic name, the level that most likely names the device becomes
+ * <p>A message on which a rule has failed gets the pattern of that rule, and a message of a known format gets the
+ * pattern of its {@link ReadyRule}. In any other topic name, the level that most likely names the device becomes
  * {@code {device}}, and the levels after it become {@code #}.
  */
 final class PatternGuess {
@@ -49,21 +49,27 @@ final class PatternGuess {
         for (int i = 0; i < examples.size(); i++) {
             patterns.add(examples.get(i), drafts.get(i));
         }
+        // A device also sends messages that its rule does not read, such as its will. They belong to the same group.
+        Set<String> confirmed = new HashSet<>();
+        for (Example example : examples) {
+            ReadyRule.matching(example)
+                    .filter(ready -> !confirmed.contains(ready.pattern()) && ready.reads(example))
+                    .ifPresent(ready -> confirmed.add(ready.pattern()));
+        }
         Map<String, List<Example>> groups = new LinkedHashMap<>();
         for (int i = 0; i < examples.size(); i++) {
             Example example = examples.get(i);
             List<String> draft = drafts.get(i);
-            String pattern = known(example).orElseGet(() -> generalize(example, draft, patterns));
+            String pattern = known(example, confirmed).orElseGet(() -> generalize(example, draft, patterns));
             groups.computeIfAbsent(pattern, first -> new ArrayList<>()).add(example);
         }
         return groups;
     }
 
-    private static Optional<String> known(Example example) {
+    private static Optional<String> known(Example example, Set<String> confirmed) {
         return Optional.ofNullable(example.source().failure())
                 .map(Unrecognized.Failure::pattern)
-                .or(() -> Convention.ofTopicName(example.message().topic())
-                        .map(convention -> convention.topic().toString()));
+                .or(() -> ReadyRule.matching(example).map(ReadyRule::pattern).filter(confirmed::contains));
     }
 
     /** Returns the levels of a pattern for one message. */

@@ -1,19 +1,21 @@
 package io.hereabouts.rules.guess;
 
+import io.hereabouts.edgeapi.admin.DerivedReport;
 import io.hereabouts.edgeapi.admin.SampleMessage;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param accuracy the accuracy in meters
  * @param time the time of the message, in the format of RFC 3339
  * @param problems what the rule cannot read, and what it reads but is probably wrong, as whole sentences
+ * @param derived null unless the rule has {@code to}. Such a rule adds no values to the message itself.
  */
 public record Preview(
         boolean matches,
@@ -33,7 +36,8 @@ public record Preview(
         @Nullable String position,
         @Nullable Float accuracy,
         @Nullable String time,
-        List<String> problems) {
+        List<String> problems,
+        @Nullable DerivedReport derived) {
 
     /** Less than any difference between two time zones, so that a wrong zone is noticed. */
     private static final Duration PLAUSIBLE_DELAY = Duration.ofMinutes(10);
@@ -44,12 +48,15 @@ public record Preview(
 
     /** Applies a rule to a message. */
     public static Preview of(PublishRule rule, SampleMessage message) {
-        long arrival = Instant.parse(message.at()).toEpochMilli();
-        PublishRule.Match match = rule.match(
-                new DeviceMessage(message.topic(), message.bytes(), message.client(), message.user(), arrival));
+        return of(rule, message, Integer.MAX_VALUE);
+    }
+
+    static Preview of(PublishRule rule, SampleMessage message, int maxItems) {
+        DeviceMessage input = DeviceMessage.of(message);
+        PublishRule.Match match = rule.match(input);
         if (match == null) {
             String problem = "The rule does not match the topic name " + message.topic() + ".";
-            return new Preview(false, null, null, null, null, null, null, List.of(problem));
+            return new Preview(false, null, null, null, null, null, null, List.of(problem), null);
         }
         List<String> problems = new ArrayList<>();
         Metadata read = match.metadata();
@@ -57,14 +64,21 @@ public record Preview(
         EntityId entity = read.entity();
         ReportedLocation fix = read.location();
         OptionalLong millis = read.time();
-        if (message.truncated() && !problems.isEmpty()) {
+        Derivation derivation = match.derives() ? match.deriveFirst(maxItems) : new Derivation(List.of(), List.of());
+        DerivedReport derived = match.derives() ? derivation.report(Preview::describe) : null;
+        if (message.truncated() && !(problems.isEmpty() && derivation.problems().isEmpty())) {
             problems.add("Only the beginning of the payload was kept, so the rule may still work on whole messages.");
         }
         String id = entity == null ? null : entity.value();
-        millis.ifPresent(sent -> checkTime(Duration.ofMillis(arrival - sent), problems));
+        // The older items of a list may have been buffered, so only the newest time says something about the rule.
+        LongStream.concat(
+                        millis.stream(),
+                        derivation.publications().stream().flatMapToLong(one -> one.metadata().time().stream()))
+                .max()
+                .ifPresent(sent -> checkTime(Duration.ofMillis(input.arrival() - sent), problems));
         String time = millis.isEmpty() ? null : Timestamps.format(millis.getAsLong());
         if (fix == null) {
-            return new Preview(true, id, null, null, null, null, time, problems);
+            return new Preview(true, id, null, null, null, null, time, problems, derived);
         }
         return new Preview(
                 true,
@@ -74,7 +88,8 @@ public record Preview(
                 describe(fix.location()),
                 fix.accuracy() == 0 ? null : fix.accuracy(),
                 time,
-                problems);
+                problems,
+                derived);
     }
 
     private static void checkTime(Duration age, List<String> problems) {

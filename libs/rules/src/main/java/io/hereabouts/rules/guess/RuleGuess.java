@@ -54,6 +54,11 @@ public record RuleGuess(
     private static final int MAX_GUESSES = 100;
     private static final int MAX_SAMPLES = 5;
 
+    /** The limit on the items of one sample, because a publisher can fit thousands of bad items into it. */
+    private static final int MAX_ITEMS = 100;
+
+    private static final String READY_RULES = "The file docs/examples/devices.yaml has rules for such feeds";
+
     private static final Pattern ACCURACY =
             Pattern.compile("(?i)(h|horizontal|gps|position|location)?_?acc(uracy)?(_?m|_?meters)?");
 
@@ -62,9 +67,11 @@ public record RuleGuess(
 
     private record Located(Example example, PositionGuess position) {}
 
+    private record Recognized(Example example, ReadyRule ready) {}
+
     /**
-     * Groups messages by topic pattern, and guesses a rule for each pattern. Returns the rules with a location first,
-     * and the rules without an entity last.
+     * Groups messages by topic pattern, and offers a ready rule or else guesses one for each pattern. Returns the
+     * rules with a location first, and the rules without an entity last.
      *
      * @param messages the most important first, because only 512 messages, 10,000 fields and 100 patterns are
      *     examined
@@ -90,7 +97,10 @@ public record RuleGuess(
                 .sorted(Comparator.comparing(Example::at).reversed())
                 .toList();
         Optional<Located> located = locate(examples);
-        Example example = located.map(Located::example)
+        Optional<Recognized> recognized = recognize(pattern, examples);
+        Example example = recognized
+                .map(Recognized::example)
+                .or(() -> located.map(Located::example))
                 .or(() ->
                         examples.stream().filter(each -> each.json().isObject()).findFirst())
                 .orElse(examples.get(0));
@@ -105,7 +115,15 @@ public record RuleGuess(
             doubts.add("A rule with this topic pattern exists, but reads no entity from these messages: " + failure
                     + ". Replacing that rule also affects the messages for which it works.");
         }
-        Map<String, Object> rule = rule(pattern, example, examples, located.map(Located::position), doubts);
+        Map<String, Object> rule = recognized
+                .map(found -> found.ready().keysFor(pattern, example))
+                .orElseGet(() -> rule(pattern, example, examples, located.map(Located::position), doubts));
+        recognized.ifPresent(found -> doubts.addAll(found.ready().doubts()));
+        if (!rule.containsKey("entity")) {
+            doubts.add("These messages seem to be commands or metadata, so the rule leaves them without an entity.");
+        } else if (pattern.startsWith("{") || pattern.startsWith("+")) {
+            doubts.add("The topic pattern matches any first level. Check that it matches no unrelated messages.");
+        }
         String yaml = yaml(rule);
         return new RuleGuess(
                 pattern,
@@ -116,6 +134,17 @@ public record RuleGuess(
                 yaml,
                 List.copyOf(doubts),
                 samples(parse(yaml), example, examples));
+    }
+
+    /** Finds a message that a ready rule reads. A stored rule that has failed is not replaced by one without entity. */
+    private static Optional<Recognized> recognize(String pattern, List<Example> examples) {
+        return examples.stream()
+                .flatMap(example -> ReadyRule.reading(example, pattern)
+                        .filter(ready -> example.source().failure() == null
+                                || ready.keys().containsKey("entity"))
+                        .map(ready -> new Recognized(example, ready))
+                        .stream())
+                .findFirst();
     }
 
     /** Finds the first message with a fix, or else the first message with fields for a position. */
@@ -134,40 +163,27 @@ public record RuleGuess(
     private static Map<String, Object> rule(
             String pattern, Example example, List<Example> all, Optional<PositionGuess> position, List<String> doubts) {
         Map<String, Object> rule = new LinkedHashMap<>(Map.of("topic", pattern));
-        Optional<Convention> convention =
-                example.source().failure() == null ? Convention.ofPattern(pattern) : Optional.empty();
-        String entity = convention.isPresent()
-                ? convention.get().entity()
-                : new EntityGuess(new TopicPattern(pattern), example, all, position.isPresent(), doubts).template();
-        if (entity == null) {
-            doubts.add("These messages seem to be commands or metadata, so the rule leaves them without an entity.");
-            return rule;
-        }
-        rule.put("entity", entity);
-        convention.map(Convention::doubt).ifPresent(doubts::add);
-        if (pattern.startsWith("{") || pattern.startsWith("+")) {
-            doubts.add("The topic pattern matches any first level. Check that it matches no unrelated messages.");
-        }
+        rule.put(
+                "entity",
+                new EntityGuess(new TopicPattern(pattern), example, all, position.isPresent(), doubts).template());
         position.ifPresentOrElse(
-                found -> {
-                    rule.put("location", location(example, found, doubts));
-                    FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(rule, example)));
-                },
-                () -> doubts.add(whyNoPosition(example) + ". The entity is then where the world model has it, so"
-                        + " \"entity\" must produce the ids of the world model."));
+                found -> rule.put("location", location(example, found, doubts)),
+                () -> doubts.add(whyNoPosition(example) + ". Without a position, the entity is where the"
+                        + " world model has it, so \"entity\" must produce the ids of the world model."));
+        FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(rule, example)));
         return rule;
     }
 
     private static String whyNoPosition(Example example) {
         if (example.message().truncated()) {
             return "The payload is larger than " + (SampleMessage.MAX_PAYLOAD_BYTES >> 10)
-                    + " KiB, so it was not searched for a position";
+                    + " KiB, so it was not searched for a position. " + READY_RULES;
         }
         if (example.json().isArray()) {
-            return "The payload is a list, but a rule reads only one position from a message";
+            return "The payload is a list, which needs the key \"each\". " + READY_RULES;
         }
         return example.message().binary()
-                ? "The payload is binary, so a rule cannot read a position from it"
+                ? "The payload is binary, which needs the key \"format\". " + READY_RULES
                 : "No position was found in the payload";
     }
 
@@ -192,7 +208,7 @@ public record RuleGuess(
         return messages.stream()
                 .filter(message -> seen.add(List.of(message.topic(), message.client(), message.payload())))
                 .limit(MAX_SAMPLES)
-                .map(message -> new Sample(message, Preview.of(rule, message)))
+                .map(message -> new Sample(message, Preview.of(rule, message, MAX_ITEMS)))
                 .toList();
     }
 

@@ -36,7 +36,7 @@ class DeviceRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "tele/plug/SENSOR, sensor/plug",
+        "tele/plug/STATE, sensor/plug",
         "tele/plug/LWT, sensor/plug",
         "cmnd/plug/POWER,",
         "porch/sensor/temperature/state, sensor/porch",
@@ -47,24 +47,10 @@ class DeviceRulesTest {
         "zigbee2mqtt/lamp/set/state,",
         "zigbee2mqtt/bridge/state,",
         "zigbee2mqtt,",
-        "owntracks/ann/pixel, phone/ann",
         "owntracks/ann/pixel/cmd,"
     })
     void shouldFindTheEntityInTheTopicsOfTheExample(String topic, String entity) throws Exception {
         assertThat(example(topic, "21.5").entity()).isEqualTo(entity);
-    }
-
-    @Test
-    void shouldReadAnUplinkOfTheThingsStack() throws Exception {
-        RuleReport report = example(
-                "v3/farm@ttn/devices/cow-7/up",
-                """
-                {"end_device_ids": {"device_id": "cow-7"}, "received_at": "2024-03-01T12:00:00.123456789Z",
-                 "uplink_message": {"decoded_payload": {"latitude": 52.5, "longitude": 13.4}}}""");
-
-        assertThat(report.entity()).isEqualTo("lora/cow-7");
-        assertThat(report.location()).isEqualTo("POINT (13.4 52.5)");
-        assertThat(report.time()).isEqualTo("2024-03-01T12:00:00.123Z");
     }
 
     @ParameterizedTest
@@ -118,8 +104,8 @@ class DeviceRulesTest {
             })
     void shouldReadTimes(String time) throws Exception {
         assertThat(report(LOCATED, "t", "{\"x\": \"1.5\", \"y\": 2, \"a\": 3, \"t\": " + time + "}"))
-                .isEqualTo(
-                        new RuleReport("publish[0] (t)", null, "POINT (1.5 2)", 3f, "2023-11-14T22:13:20Z", Map.of()));
+                .isEqualTo(new RuleReport(
+                        "publish[0] (t)", null, "POINT (1.5 2)", 3f, "2023-11-14T22:13:20Z", Map.of(), null));
     }
 
     @ParameterizedTest

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RuleGuessFuzzTest {
 
     private static final InputLimits LIMITS = new InputLimits(Duration.ofMillis(500), 64L << 20);
+
+    /** The ready rules are compiled at their first use, which must not count toward the limits. */
+    @BeforeAll
+    static void loadReadyRules() {
+        var message = new SampleMessage("traccar", "", "", "2024-03-01T10:15:00Z", "{}", false, false);
+        assertThat(RuleGuess.of(List.of(new Unrecognized(message, 1, null)))).hasSize(1);
+    }
 
     static Stream<Arguments> seeds() {
         String fix = "{'lat':1.5,'lon':2.5,";
@@ -44,6 +52,7 @@ class RuleGuessFuzzTest {
                 seed("a", "{" + fields("'time%1$d':'1/1/1%1$03d 1:1','lat%1$d':%1$d,'lon%1$d':1", 150) + "}"),
                 seed("a", ("{'" + "k".repeat(99) + "':").repeat(8) + "{" + fields("'%d':1", 800) + "}".repeat(9)),
                 seed("a", "[".repeat(SampleMessage.MAX_PAYLOAD_BYTES)),
+                seed("messages/1", "[{'ident':1,'position.speed':1}" + ",1".repeat(4_000) + "]"),
                 arguments("cam/7", "cam/8", new byte[] {(byte) 0xff, 0, 1}));
     }
 

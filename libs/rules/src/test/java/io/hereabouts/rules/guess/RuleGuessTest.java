@@ -59,13 +59,18 @@ class RuleGuessTest {
                         "{topic: 'tracker', entity: 'tracker/{/id}', " + LOCATION),
                 arguments("tracker", FIX, "{topic: 'tracker', entity: 'tracker', " + LOCATION),
                 arguments(
-                        "owntracks/ann/pixel",
+                        "phones/ann",
                         "{'_type':'location','acc':12,'created_at':1709288100,'lat':49.4,'lon':8.6,'tst':1709288090}",
-                        "{topic: 'owntracks/{user}/{device}', entity: 'phone/{user}/{device}',"
+                        "{topic: 'phones/{device}', entity: 'phone/{device}',"
                                 + " location: {lon: /lon, lat: /lat, accuracy: /acc}, time: /tst}"),
+                arguments(
+                        "gps/van7",
+                        "{'serverTime':1709288100,'deviceTime':1709288090,'fixTime':1709288080,'lat':49.4,'lon':8.6}",
+                        "{topic: 'gps/{device}', entity: 'gps/{device}', location: {lon: /lon, lat: /lat},"
+                                + " time: /fixTime}"),
                 arguments("owntracks/ann/pixel/waypoint", FIX, "{topic: 'owntracks/+/+/+'}"),
                 arguments(
-                        "tele/plug/SENSOR",
+                        "tele/plug/STATE",
                         "{'Time':'2024-03-01T11:15:00','DS18B20':{'Id':'0316A2','Temperature':21.5}}",
                         "{topic: 'tele/{device}/#', entity: 'sensor/{device}'}"),
                 arguments("cmnd/plug/POWER", "ON", "{topic: 'cmnd/#'}"),
@@ -79,10 +84,6 @@ class RuleGuessTest {
                         "porch/sensor/temperature/state",
                         "21.5",
                         "{topic: '{node}/sensor/+/state', entity: 'sensor/{node}'}"),
-                arguments(
-                        "v3/bikes@ttn/devices/bike-3/up",
-                        THINGS_STACK,
-                        "{topic: 'v3/{application}/devices/{device}/up', entity: 'lora/{device}', " + OF_THINGS_STACK),
                 arguments(
                         "ttn/up",
                         THINGS_STACK,
@@ -102,7 +103,7 @@ class RuleGuessTest {
                 arguments(
                         "parking/P12",
                         "{'garage':{'id':'P12','name':'Zoo'},'free':4,'updated':'2024-03-01T11:15:00'}",
-                        "{topic: 'parking/{device}', entity: '{device}'}"),
+                        "{topic: 'parking/{device}', entity: '{device}', time: /updated, time-zone: '+01:00'}"),
                 arguments(
                         "city/parking",
                         "{'vehiclecount':4,'totalspaces':65,'garagecode':'NORREPORT'}",
@@ -136,7 +137,7 @@ class RuleGuessTest {
 
         assertThat(guess.doubts()).isEmpty();
         assertThat(preview(guess))
-                .isEqualTo(new Preview(true, "gps/van7", 8.6, 49.4, "49.4° N, 8.6° E", null, null, List.of()));
+                .isEqualTo(new Preview(true, "gps/van7", 8.6, 49.4, "49.4° N, 8.6° E", null, null, List.of(), null));
     }
 
     @Test

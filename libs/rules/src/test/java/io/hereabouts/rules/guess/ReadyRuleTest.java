@@ -1,0 +1,182 @@
+package io.hereabouts.rules.guess;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.edgeapi.admin.DerivedReport;
+import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.admin.SampleMessage;
+import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.testkit.docs.GeneratedSection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests docs/examples/devices.yaml. All its samples have the same position and the same time. */
+class ReadyRuleTest {
+
+    private static final String NOW = "2024-03-01T10:15:00Z";
+    private static final Pattern SAMPLE = Pattern.compile("# Sample( in Base64)?: (\\S+) ?(.*(?:\\R {2}# {3}.*)*)");
+
+    private static String file;
+    private static DeviceRules rules;
+    private static List<SampleMessage> samples;
+
+    @BeforeAll
+    static void readFile() throws Exception {
+        file = Files.readString(Path.of("../../docs/examples/devices.yaml"));
+        rules = RuleSet.parse(file, DescriptorLimits.DEFAULT).devices();
+        samples = SAMPLE.matcher(file)
+                .results()
+                .map(found -> new SampleMessage(
+                        found.group(2),
+                        "c",
+                        "",
+                        NOW,
+                        found.group(3).replaceAll("\\R {2}#", ""),
+                        found.group(1) != null,
+                        false))
+                .toList();
+    }
+
+    static IntStream indexes() {
+        return IntStream.range(0, rules.publish().size());
+    }
+
+    @ParameterizedTest
+    @MethodSource("indexes")
+    void shouldReadItsSampleAndBeOffered(int index) {
+        RuleReport report = rules.report(DeviceMessage.of(samples.get(index)));
+        RuleGuess offered = offer(samples.get(index));
+
+        assertThat(report.rule()).isEqualTo("publish[" + index + "] (" + offered.topic() + ")");
+        assertThat(report.succeeded()).as("%s", report).isTrue();
+        assertThat(offered.samples().get(0).preview().problems()).isEmpty();
+        assertThat(offered.rule().containsKey("to")).isEqualTo(report.derived() != null);
+        String location = report.location();
+        String time = report.time();
+        if (report.derived() != null) {
+            assertThat(report.derived().publications()).hasSize(1);
+            DerivedReport.Publication derived = report.derived().publications().get(0);
+            assertThat(derived.missing()).isEmpty();
+            assertThat(derived.topic()).startsWith("readings/" + derived.entity());
+            location = derived.location();
+            time = derived.time();
+        }
+        assertThat(location).isEqualTo(offered.rule().containsKey("location") ? "POINT (8.6 49.4)" : null);
+        assertThat(time == null ? null : time.substring(0, 19) + "Z")
+                .isEqualTo(offered.rule().containsKey("time") ? NOW : null);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {}
+                    nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':0}
+                    nmea/a | $GPGSV,3,1,11                                   |
+                    owntracks/a/b | {'_type':'lwt','tst':1}                  |
+                    senml/a | [{'t':-5,'n':'x','v':1}]                       | null null {'records':[{'t':-5,'n':'x','v':1}]}
+                    vessels-v2/1/location | {'sog':102.3,'cog':360,'lon':181,'lat':91} | null null {}
+                    traccar | {'device':{'uniqueId':1},'position':{'valid':false,'latitude':1,'longitude':2}} | null null {}
+                    messages/a | [{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}] | null null {}
+                    v3/a/devices/b/up | {'uplink_message':{'frm_payload':'AQ=='}}      | null null {}
+                    teslamate/cars/1/speed | ``                                        | null null {'speed':0}
+                    msh/US/TX/2/json/a/b | {'from':1,'type':'telemetry','timestamp':1709288100,'payload':{'v':4}} | null 2024-03-01T10:15:00Z {'v':4}
+                    msh/US/2/json/a/b | {'from':1,'type':'position','payload':{'expire':0,'latitude_i':1,'longitude_i':2}} |
+                    msh/US/2/json/a/b | {'from':1,'type':'text','payload':{'text':'hi'}} |
+                    """)
+    void shouldReadTheOtherMessagesOfAFormat(String topic, String payload, String expected) {
+        DerivedReport derived =
+                rules.report(DeviceMessage.of(message(topic, payload))).derived();
+
+        assertThat(derived.problems()).isEmpty();
+        assertThat(derived.publications())
+                .map(one ->
+                        one.location() + " " + one.time() + " " + one.payload().replace('"', '\''))
+                .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"teltonika/1/data", "traccar", "messages/1", "/gtfsrt/vp/1", "nmea/1", "senml-cbor/1", "gps/1"})
+    void shouldGuessIfTheReadyRuleDoesNotReadTheMessage(String topic) {
+        RuleGuess guess = offer(message(topic, "{'lat':49.4,'lon':8.6,'acc':500}"));
+
+        assertThat(guess.rule()).doesNotContainKey("to");
+        assertThat(guess.samples().get(0).preview().position()).isEqualTo("49.4° N, 8.6° E");
+    }
+
+    @Test
+    void shouldOfferARuleOnAnotherTopicIfThePayloadNamesTheDevice() {
+        RuleGuess guess = offer(message("positions", sampleOn("traccar").payload()));
+
+        assertThat(guess.rule()).containsEntry("topic", "positions").containsEntry("time", "/position/fixTime");
+        assertThat(guess.samples().get(0).preview().derived().publications())
+                .extracting(DerivedReport.Publication::entity)
+                .containsExactly("vehicle/401");
+    }
+
+    @Test
+    void shouldNotOfferARuleForATruncatedPayload() {
+        SampleMessage whole = sampleOn("nmea/ferry1");
+
+        RuleGuess guess = offer(new SampleMessage(whole.topic(), "c", "", NOW, whole.payload(), false, true));
+
+        assertThat(guess.rule()).doesNotContainKey("to");
+        assertThat(guess.doubts()).anyMatch(doubt -> doubt.contains("devices.yaml"));
+    }
+
+    @Test
+    void shouldOfferOneRuleWithItsDoubtsForAllMessagesOfADevice() {
+        SampleMessage will = message("owntracks/bob/pixel", "{'_type':'lwt'}");
+
+        RuleGuess guess = offer(will, sampleOn("owntracks/ann/pixel"));
+
+        assertThat(guess.rule()).containsKey("to");
+        assertThat(guess.doubts()).singleElement().asString().startsWith("Check \"entity\": if a user has several");
+    }
+
+    @Test
+    void shouldListTheFormatsInTheGuide() {
+        String rows = Pattern.compile("(?s)## ([^\\n]+).*?topic: '?([^'\\n]+)'?[,\\n][^#]*?entity: ")
+                .matcher(file.replaceAll("(?m)^ {2}- \\{topic: '[^']+'}$", ""))
+                .results()
+                .map(found -> "| " + found.group(1) + " | `" + found.group(2) + "` |\n")
+                .collect(Collectors.joining());
+
+        GeneratedSection.verify(
+                "docs/guides/devices.md", "formats", "| format | first topic pattern |\n|---|---|\n" + rows);
+    }
+
+    private static SampleMessage sampleOn(String topic) {
+        return samples.stream()
+                .filter(each -> each.topic().equals(topic))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static SampleMessage message(String topic, String payload) {
+        return new SampleMessage(topic, "c", "", NOW, payload.replace('\'', '"'), false, false);
+    }
+
+    private static RuleGuess offer(SampleMessage... messages) {
+        List<RuleGuess> guesses = RuleGuess.of(
+                Stream.of(messages).map(each -> new Unrecognized(each, 1, null)).toList());
+        assertThat(guesses).hasSize(1);
+        return guesses.get(0);
+    }
+}
