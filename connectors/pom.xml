@@ -17,6 +17,10 @@
       <artifactId>hereabouts-runtime</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-rules</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

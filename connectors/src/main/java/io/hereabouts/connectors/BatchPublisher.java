@@ -90,8 +90,9 @@ final class BatchPublisher implements AutoCloseable {
 
     private void convert(ConsumerRecord<byte[], byte[]> record) throws ConnectorException, InterruptedException {
         SourceRecords.Outcome outcome = records.convert(record);
-        if (outcome instanceof Good publication) {
-            good.add(publication.mapped());
+        if (outcome instanceof Good usable) {
+            good.addAll(usable.mapped());
+            Optional.ofNullable(usable.rest()).ifPresent(bad::add);
         } else if (outcome instanceof Bad deadLetter) {
             bad.add(deadLetter);
         } else {

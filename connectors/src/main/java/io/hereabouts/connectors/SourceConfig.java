@@ -1,6 +1,6 @@
 package io.hereabouts.connectors;
 
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a source, which turns the records of a user's Kafka topic into publications.
  *
  * @param id the name of the source. Sources with the same id and the same Kafka topic form one consumer group.
- * @param mapping the rules that convert a record to a publication, from {@link Mapping#parseForRecords}
+ * @param mapping the rules that convert a record to a publication, from {@link RowMapping#parseForRecords}
  * @param since the record timestamp at which to start. It is ignored if the group has already started at the same
  *     timestamp. If null, the source continues at the committed offsets, or at the beginning if there are none.
  * @param rate the maximum number of records per second, or 0 for no limit
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record SourceConfig(
         String id,
         UserTopic topic,
-        Mapping mapping,
+        RowMapping mapping,
         @Nullable Instant since,
         int rate,
         boolean isReplayed,

@@ -19,7 +19,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of each Kafka record that a source reads: a publication, a dead letter, or nothing. Not
+ * Decides what becomes of each Kafka record that a source reads: publications, a dead letter, or nothing. Not
  * thread-safe.
  *
  * <p>Any producer can set the headers of a record, so they do not become user properties. There are two exceptions,
@@ -42,7 +42,8 @@ final class SourceRecords {
 
     sealed interface Outcome {}
 
-    record Good(RecordMapper.Mapped mapped) implements Outcome {}
+    /** The publications of a record. If some of its items are bad, the record is also a dead letter. */
+    record Good(List<RecordMapper.Mapped> mapped, @Nullable Bad rest) implements Outcome {}
 
     record Bad(ConsumerRecord<byte[], byte[]> record, String reason, @Nullable String detail) implements Outcome {}
 
@@ -85,11 +86,12 @@ final class SourceRecords {
             properties.add(ReplayedProperty.mark(names));
         }
         try {
-            return new Good(mapper.map(record, decoder.json(record.value()), properties));
+            RecordMapper.Result result = mapper.map(record, decoder.json(record.value()), properties);
+            BadLineException problem = result.problem();
+            Bad bad = problem == null ? null : new Bad(record, problem.reason(), problem.getMessage());
+            return bad != null && result.publications().isEmpty() ? bad : new Good(result.publications(), bad);
         } catch (UndecodableException e) {
             return new Bad(record, DeadLetters.UNDECODABLE, e.getMessage());
-        } catch (BadLineException e) {
-            return new Bad(record, e.reason(), e.getMessage());
         } catch (RuntimeException e) {
             // This exception is a bug in Hereabouts. A retry would fail in the same way and block the partition.
             return new Bad(record, DeadLetters.UNDECODABLE, e.toString());

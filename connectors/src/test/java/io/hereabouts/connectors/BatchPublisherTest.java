@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.connectors.replay.InvalidMappingException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -110,6 +110,19 @@ class BatchPublisherTest {
     }
 
     @Test
+    void shouldPublishTheGoodItemsOfARecordAndKeepTheRecordAsADeadLetter() throws Exception {
+        String mapping = "{each: payload, entity: '{item.id}', to: t}";
+        BatchPublisher publisher =
+                publisherOf(SourceRecordsTest.records(mapping, false, null, UserPropertyNames.DEFAULT));
+        publisher.add(List.of(record(0, "[{\"id\":1},{},{\"id\":2}]")));
+
+        publisher.flush(false);
+
+        assertThat(payloads()).containsExactly("{\"id\":1}", "{\"id\":2}");
+        assertThat(count("dead.letters", "reason", "entity")).isEqualTo(1);
+    }
+
+    @Test
     void shouldNeitherRejectNorOvertakeARecordWhileTheRegistryIsDown() throws Exception {
         BatchPublisher publisher = publisher(RegistryClient.at("http://127.0.0.1:1"));
         publisher.add(List.of(record(0, null), record(1, "\0\0\0\0\1x"), record(2, "{}")));
@@ -134,8 +147,11 @@ class BatchPublisherTest {
         assertThat(opened.get(0).waits).isEqualTo(waits);
     }
 
-    private BatchPublisher publisher(@Nullable RegistryClient registry) throws InvalidMappingException {
-        SourceRecords records = SourceRecordsTest.records(false, registry, UserPropertyNames.DEFAULT);
+    private BatchPublisher publisher(@Nullable RegistryClient registry) throws InvalidDocumentException {
+        return publisherOf(SourceRecordsTest.records(false, registry, UserPropertyNames.DEFAULT));
+    }
+
+    private BatchPublisher publisherOf(SourceRecords records) {
         return new BatchPublisher(records, this::open, this::sendDeadLetter, "dead-letters", metrics);
     }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.connectors.SourceRecords.Bad;
 import io.hereabouts.connectors.SourceRecords.Good;
 import io.hereabouts.connectors.SourceRecords.Tombstone;
-import io.hereabouts.connectors.replay.InvalidMappingException;
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
@@ -25,7 +25,7 @@ class SourceRecordsTest {
 
     private final SourceRecords live = records(false, null, NAMES);
 
-    SourceRecordsTest() throws InvalidMappingException {}
+    SourceRecordsTest() throws InvalidDocumentException {}
 
     @Test
     void shouldNotLetARecordForgeUserProperties() throws Exception {
@@ -116,7 +116,7 @@ class SourceRecordsTest {
 
     private static Publication publication(SourceRecords records, ConsumerRecord<byte[], byte[]> record)
             throws Exception {
-        return ((Good) records.convert(record)).mapped().publication();
+        return ((Good) records.convert(record)).mapped().get(0).publication();
     }
 
     private static List<String> properties(SourceRecords records, ConsumerRecord<byte[], byte[]> record)
@@ -127,8 +127,14 @@ class SourceRecordsTest {
     }
 
     static SourceRecords records(boolean isReplayed, @Nullable RegistryClient registry, UserPropertyNames names)
-            throws InvalidMappingException {
-        Mapping mapping = Mapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"topic\": \"traffic\"}");
+            throws InvalidDocumentException {
+        return records("{entity: '{kafka.key}', to: traffic}", isReplayed, registry, names);
+    }
+
+    static SourceRecords records(
+            String text, boolean isReplayed, @Nullable RegistryClient registry, UserPropertyNames names)
+            throws InvalidDocumentException {
+        RowMapping mapping = RowMapping.parseForRecords(text);
         UserTopic topic = new UserTopic("readings", false);
         return new SourceRecords(new SourceConfig("default", topic, mapping, null, 0, isReplayed, registry), names);
     }

@@ -6,6 +6,7 @@ import io.hereabouts.perf.e2e.E2eCommand;
 import io.hereabouts.perf.geofences.GeofencesBenchmark;
 import io.hereabouts.perf.history.HistoryBenchmark;
 import io.hereabouts.perf.papers.PapersCommand;
+import io.hereabouts.perf.replay.ReplayBenchmark;
 import io.hereabouts.perf.route.RouteCommand;
 import picocli.CommandLine.Command;
 
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
             RouteCommand.class,
             GeofencesBenchmark.class,
             HistoryBenchmark.class,
+            ReplayBenchmark.class,
             PapersCommand.class,
             ChaosCommand.class
         },

@@ -5,8 +5,8 @@ import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.connectors.SourceConfig;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.EventWindow;
-import io.hereabouts.connectors.replay.InvalidMappingException;
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ public final class SourceCommand extends ConnectorCommand {
     @Option(
             names = "--mapping",
             paramLabel = "FILE",
-            description = "JSON file that maps the fields of a record to a publication, as for replay")
+            description = "YAML or JSON file that maps a record to a publication, as for replay")
     private Path mapping = Path.of("");
 
     @Option(
@@ -105,7 +105,7 @@ public final class SourceCommand extends ConnectorCommand {
         if (rate != null && rate < 1) {
             throw new InputException("--rate is " + rate + ", expected at least 1");
         }
-        Mapping read = mapping();
+        RowMapping read = mapping();
         String time = since;
         Instant from = time == null
                 ? null
@@ -120,12 +120,12 @@ public final class SourceCommand extends ConnectorCommand {
                 name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 
-    private Mapping mapping() throws InputException {
+    private RowMapping mapping() throws InputException {
         try {
-            return Mapping.parseForRecords(Files.readString(mapping));
+            return RowMapping.parseForRecords(Files.readString(mapping));
         } catch (IOException e) {
             throw InputException.unreadable("--mapping " + mapping, e);
-        } catch (InvalidMappingException e) {
+        } catch (InvalidDocumentException e) {
             throw new InputException("--mapping " + mapping + ": " + e.getMessage());
         }
     }

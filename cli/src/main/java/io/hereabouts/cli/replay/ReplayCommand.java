@@ -10,21 +10,21 @@ import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.connectors.replay.InvalidFileException;
-import io.hereabouts.connectors.replay.InvalidMappingException;
 import io.hereabouts.connectors.replay.LineFormat;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.MappingGuess;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayFailedException;
 import io.hereabouts.connectors.replay.ReplayReport;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.kafka.EntityCheckingSink;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -80,7 +80,7 @@ public final class ReplayCommand implements Callable<Integer> {
     @Option(
             names = "--mapping",
             paramLabel = "FILE",
-            description = "JSON file that maps the columns to topic name, entity, time and payload; guessed by default")
+            description = "YAML or JSON file that maps a row to a publication; guessed by default")
     private @Nullable Path mapping;
 
     @Option(
@@ -184,7 +184,7 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    private PublicationSink sink(Mapping read)
+    private PublicationSink sink(RowMapping read)
             throws InputException, FailedException, InvalidSettingsException, SinkFailedException,
                     InterruptedException {
         if (mqtt == null) {
@@ -229,21 +229,21 @@ public final class ReplayCommand implements Callable<Integer> {
                 : new UserPropertyNames(options.load().mqtt().propertyPrefix().orElse(""));
     }
 
-    private Mapping mapping() throws InputException {
+    private RowMapping mapping() throws InputException {
         if (mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX)) {
             return guessedMapping(files.get(0));
         }
         try {
-            return mapping == null ? Mapping.gpx() : Mapping.load(mapping);
+            return mapping == null ? RowMapping.gpx() : RowMapping.load(mapping);
         } catch (IOException e) {
             throw InputException.unreadable("--mapping " + mapping, e);
-        } catch (InvalidMappingException e) {
+        } catch (InvalidDocumentException e) {
             throw new InputException("--mapping " + mapping + ": " + e.getMessage());
         }
     }
 
     /** Guesses and prints a mapping. An ambiguous guess is refused, because publications cannot be taken back. */
-    private Mapping guessedMapping(Path file) throws InputException {
+    private RowMapping guessedMapping(Path file) throws InputException {
         if (files.stream().map(LineFormat::of).distinct().count() > 1) {
             throw new InputException("--mapping: cannot be guessed for files of different formats");
         }

@@ -2,9 +2,9 @@ package io.hereabouts.cli.replay;
 
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.connectors.replay.EventWindow;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.Pace;
 import io.hereabouts.connectors.replay.ReplayConfig;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.Speed;
 import io.hereabouts.runtime.settings.DurationConverter;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ReplayOptions {
         return rejects != null;
     }
 
-    ReplayConfig config(List<Path> files, Mapping mapping) throws InputException {
+    ReplayConfig config(List<Path> files, RowMapping mapping) throws InputException {
         Pace pace = Pace.MAX;
         try {
             pace = pace.withSpeed(Speed.parse(speed));
@@ -88,7 +88,7 @@ final class ReplayOptions {
         }
     }
 
-    private EventWindow window(Mapping mapping) throws InputException {
+    private EventWindow window(RowMapping mapping) throws InputException {
         EventWindow window = EventWindow.ALL;
         try {
             window = from == null ? window : window.from(from, mapping);

@@ -1,56 +1,110 @@
 package io.hereabouts.connectors.replay;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
-import java.util.HashMap;
+import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
-/** Parses lines of CSV into rows, with the column names of a header. Immutable. */
+/** Parses lines of CSV into JSON objects, whose keys are the column names of a header. Immutable. */
 final class CsvParser implements LineParser {
 
-    private final LineSplitter splitter;
-    private final Map<String, Integer> indexes;
-    private final int width;
-    private final boolean decimalComma;
+    /** The syntax of a JSON number, with the exponent limited to 8 digits so that it fits a {@link BigDecimal}. */
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,8})?");
 
-    private CsvParser(LineSplitter splitter, Map<String, Integer> indexes, int width, boolean decimalComma) {
-        this.splitter = splitter;
-        this.indexes = indexes;
-        this.width = width;
-        this.decimalComma = decimalComma;
-    }
+    /**
+     * Matches values such as {@code 1.234}. In a file with decimal commas the point may separate thousands, so such a
+     * value is ambiguous and stays a string.
+     */
+    private static final Pattern THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
+
+    /**
+     * The maximum length of a number. A longer value stays a string, because the time to parse a number grows with the
+     * square of its length.
+     */
+    private static final int MAX_NUMBER = 1_000;
+
+    private final CsvFormat format;
+    private final List<String> names;
+    private final int[] converted;
 
     /**
      * Creates a parser for a file with this header.
      *
      * @param needed the columns that the header must contain
+     * @param omitsOthers whether the objects may lack the other columns, whose conversion takes most of the time for a
+     *     wide file
      * @throws IllegalArgumentException if a needed column is missing, or two columns have the same name
      */
-    static CsvParser of(CsvFormat format, List<String> header, Set<String> needed) {
-        Map<String, Integer> indexes = new HashMap<>();
-        for (int i = 0; i < header.size(); i++) {
-            String name = header.get(i).strip();
-            if (indexes.put(name, i) != null && !name.isEmpty()) {
+    CsvParser(CsvFormat format, List<String> header, Set<String> needed, boolean omitsOthers) {
+        this.format = format;
+        this.names = header.stream().map(String::strip).toList();
+        this.converted = IntStream.range(0, names.size())
+                .filter(i -> !omitsOthers || needed.contains(names.get(i)))
+                .toArray();
+        Set<String> known = new HashSet<>();
+        for (String name : names) {
+            if (!known.add(name) && !name.isEmpty()) {
                 throw new IllegalArgumentException("two columns are named " + name);
             }
         }
-        TreeSet<String> missing = new TreeSet<>(needed);
-        missing.removeAll(indexes.keySet());
+        Set<String> missing = new TreeSet<>(needed);
+        missing.removeAll(known);
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException(
                     "has no column " + String.join(", ", missing) + "; its columns are " + String.join(", ", header));
         }
-        return new CsvParser(format.splitter(), indexes, header.size(), format.decimalComma());
     }
 
     @Override
-    public Row parse(String line) throws BadLineException {
-        List<String> values = splitter.split(line);
-        if (values.size() != width) {
-            throw new BadLineException(Kind.COLUMNS, "has " + values.size() + " columns, expected " + width);
+    public JsonNode parse(String line) throws BadLineException {
+        List<String> values = format.splitter().split(line);
+        if (values.size() != names.size()) {
+            throw new BadLineException(Kind.COLUMNS, "has " + values.size() + " columns, expected " + names.size());
         }
-        return new CsvRow(indexes, values, decimalComma);
+        ObjectNode row = JsonNodeFactory.instance.objectNode();
+        for (int i : converted) {
+            row.set(names.get(i), json(values.get(i), format.decimalComma()));
+        }
+        return row;
+    }
+
+    /** Converts text to a JSON number if it is one, to JSON null if it is blank, and otherwise to a JSON string. */
+    static JsonNode json(String value, boolean decimalComma) {
+        String bare = value.strip();
+        String number = decimalComma ? bare.replace(',', '.') : bare;
+        if (bare.isEmpty()) {
+            return NullNode.getInstance();
+        }
+        boolean ambiguous = decimalComma && THOUSANDS.matcher(bare).matches();
+        return !ambiguous
+                        && bare.length() <= MAX_NUMBER
+                        && NUMBER.matcher(number).matches()
+                ? new WrittenNumber(new BigDecimal(number), value)
+                : TextNode.valueOf(value);
+    }
+
+    /** A number whose text is that of the file, so that an id such as {@code 1e3} or a time is not changed. */
+    private static final class WrittenNumber extends DecimalNode {
+        private final String text;
+
+        WrittenNumber(BigDecimal number, String text) {
+            super(number);
+            this.text = text;
+        }
+
+        @Override
+        public String asText() {
+            return text;
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The range of event times to replay, in milliseconds since 1970-01-01T00:00Z. Immutable.
@@ -33,15 +34,15 @@ public record EventWindow(long from, long to) {
      * @param time an ISO 8601 time, or a date, which means midnight; without an offset it is in the mapping's time zone
      * @throws IllegalArgumentException if the time is malformed, ambiguous, or not before the end of the window
      */
-    public EventWindow from(String time, Mapping mapping) {
+    public EventWindow from(String time, RowMapping mapping) {
         return new EventWindow(millis(time, mapping), to);
     }
 
     /**
      * Returns a copy of this window that ends just before the given time, which is parsed as by {@link #from(String,
-     * Mapping)}.
+     * RowMapping)}.
      */
-    public EventWindow to(String time, Mapping mapping) {
+    public EventWindow to(String time, RowMapping mapping) {
         return new EventWindow(from, millis(time, mapping));
     }
 
@@ -49,14 +50,13 @@ public record EventWindow(long from, long to) {
         return eventTime >= from && eventTime < to;
     }
 
-    private static long millis(String time, Mapping mapping) {
+    private static long millis(String time, RowMapping mapping) {
         TemporalAccessor found = parse(time);
         if (found instanceof Instant absolute) {
             return absolute.toEpochMilli();
         }
         LocalDateTime local = (LocalDateTime) found;
-        ZoneId zone = mapping.time()
-                .localZone()
+        ZoneId zone = Optional.ofNullable(mapping.zone())
                 .orElseThrow(() -> new IllegalArgumentException(
                         "'" + time + "' has no offset, and the mapping no time zone; write " + local + "Z for UTC"));
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);

@@ -73,7 +73,7 @@ public final class FileColumns {
         Matcher matcher = pattern.matcher(bareName(file));
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "the name " + bareName(file) + " does not match fileName '" + pattern + "'");
+                    "the name " + bareName(file) + " does not match file.name '" + pattern + "'");
         }
         Map<String, String> values = new TreeMap<>();
         for (String column : columns) {

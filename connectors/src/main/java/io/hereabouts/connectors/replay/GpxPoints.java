@@ -116,7 +116,7 @@ final class GpxPoints implements Lines {
         for (String attribute : List.of("lat", "lon")) {
             point.set(
                     attribute,
-                    CsvRow.json(Objects.requireNonNullElse(xml.getAttributeValue(null, attribute), ""), false));
+                    CsvParser.json(Objects.requireNonNullElse(xml.getAttributeValue(null, attribute), ""), false));
         }
         StringBuilder text = new StringBuilder();
         for (advance(); path.size() >= POINT.size(); advance()) {
@@ -126,7 +126,7 @@ final class GpxPoints implements Lines {
             } else if (xml.hasName()) {
                 String value = text.toString().strip();
                 if (xml.isEndElement() && !value.isEmpty()) {
-                    point.putIfAbsent(xml.getLocalName(), CsvRow.json(value, false));
+                    point.putIfAbsent(xml.getLocalName(), CsvParser.json(value, false));
                 }
                 text.setLength(0);
             }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
 
-/** Parses lines of NDJSON into rows. Decimal numbers keep their precision and their trailing zeros. Immutable. */
+/** Parses lines of NDJSON. Decimal numbers keep their precision and their trailing zeros. Immutable. */
 final class JsonParser implements LineParser {
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -19,17 +19,12 @@ final class JsonParser implements LineParser {
             .build();
 
     @Override
-    public Row parse(String line) throws BadLineException {
-        JsonNode node;
+    public JsonNode parse(String line) throws BadLineException {
         try {
-            node = JSON.readTree(line);
+            return JSON.readTree(line);
         } catch (JsonProcessingException e) {
             throw new BadLineException(Kind.JSON, "malformed JSON" + column(e) + ": " + e.getOriginalMessage());
         }
-        if (!node.isObject()) {
-            throw new BadLineException(Kind.JSON, "is not a JSON object");
-        }
-        return new JsonRow(node);
     }
 
     private static String column(JsonProcessingException e) {

@@ -1,6 +1,8 @@
 package io.hereabouts.connectors.replay;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 interface LineParser {
 
-    Row parse(String line) throws BadLineException;
+    JsonNode parse(String line) throws BadLineException;
 }

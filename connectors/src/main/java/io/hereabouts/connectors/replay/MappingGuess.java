@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.hereabouts.rules.device.Mapping;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.table.CsvSample;
 import io.hereabouts.runtime.table.JsonColumns;
 import io.hereabouts.runtime.table.Names;
@@ -31,11 +33,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A mapping that was guessed from the first rows of a CSV or NDJSON file. Immutable.
  *
- * @param json the mapping in the format of {@link Mapping#parse}, with one top-level key on each line
+ * @param json the mapping in the format of {@link RowMapping#parse}, with one top-level key on each line
  * @param doubts the uncertain guesses that the user should check, as whole sentences
  * @param isAmbiguous whether the rows leave open which entity or which date they are about
  */
-public record MappingGuess(Mapping mapping, String json, List<String> doubts, boolean isAmbiguous) {
+public record MappingGuess(RowMapping mapping, String json, List<String> doubts, boolean isAmbiguous) {
 
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
 
@@ -60,7 +62,7 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
         List<String> doubts = new ArrayList<>();
         Set<String> used = new HashSet<>(time.columns());
 
-        putEntity(mapping, table, file, doubts).ifPresent(used::add);
+        putEntity(mapping, notation, table, file, doubts).ifPresent(used::add);
         if (distinctRows(table, used) < 0.99 * distinctRows(table, table.columns())) {
             doubts.add("Different rows have the same entity and time. Check whether \"entity\" needs a second column.");
         }
@@ -68,11 +70,9 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
         // AIS, which identifies ships by their MMSI, is recorded in UTC.
         boolean isUtc = table.named("utc gmt").anyMatch(time.columns()::contains)
                 || table.named("mmsi").anyMatch(used::contains);
-        putTime(mapping.putObject("time"), time, time.isLocal() && !isUtc ? zone : null, doubts);
+        putTime(mapping, time, time.isLocal() && !isUtc ? zone : null, doubts);
         table.lonLat().ifPresent(columns -> {
-            mapping.putObject("location")
-                    .put("lon", columns.lon().strip())
-                    .put("lat", columns.lat().strip());
+            mapping.putObject("location").put("lon", pointer(columns.lon())).put("lat", pointer(columns.lat()));
             used.addAll(List.of(columns.lon(), columns.lat()));
         });
         // Entities that publish their own location need not be in the world model.
@@ -83,14 +83,16 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
                 .filter(column -> !used.contains(column))
                 .toList();
         // A payload needs at least one column, so all columns are used if no other is left.
-        putPayload(mapping.putObject("payload"), others.isEmpty() ? table.columns() : others, notation.has("format"));
-        mapping.setAll(notation);
+        putFields(mapping, others.isEmpty() ? table.columns() : others, notation.has("format"));
+        if (!notation.isEmpty()) {
+            mapping.set("file", notation);
+        }
 
         String json = format(mapping);
         try {
             return new MappingGuess(
-                    Mapping.parse(json), json, List.copyOf(doubts), isEntityInDoubt || time.isAmbiguous());
-        } catch (InvalidMappingException e) {
+                    RowMapping.parse(json), json, List.copyOf(doubts), isEntityInDoubt || time.isAmbiguous());
+        } catch (InvalidDocumentException e) {
             throw new InvalidFileException(file, "cannot be replayed as it is: " + e.getMessage());
         }
     }
@@ -103,8 +105,8 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
     }
 
     /**
-     * Reads the first rows of a file. Adds the mapping keys that describe its syntax, such as {@code separator}, to
-     * {@code notation}.
+     * Reads the first rows of a file. Adds the keys of {@code file} that describe its syntax, such as
+     * {@code separator}, to {@code notation}.
      */
     private static TableSample sample(Path file, ObjectNode notation) throws IOException {
         try (InputStream in = PackedFile.open(file)) {
@@ -141,62 +143,81 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
         for (String line : text.lines().limit(TableSample.MAX_ROWS).toList()) {
             Map<String, String> row;
             try {
-                row = JsonColumns.row(((JsonRow) parser.parse(line)).object());
+                row = JsonColumns.row(parser.parse(line));
             } catch (BadLineException e) {
                 // The replay will report this line, and the other lines are enough for a guess.
                 continue;
             }
-            columns.addAll(row.keySet());
-            rows.add(row);
+            if (!row.isEmpty()) {
+                columns.addAll(row.keySet());
+                rows.add(row);
+            }
         }
         return new TableSample(List.copyOf(columns), rows);
     }
 
     /**
-     * Guesses {@code entity} and {@code topic}, and adds them to the mapping. Returns the column of the entity id, or
+     * Guesses {@code entity} and {@code to}, and adds them to the mapping. Returns the column of the entity id, or
      * empty if none was found and the file's name is used instead.
      */
-    private static Optional<String> putEntity(ObjectNode mapping, TableSample table, Path file, List<String> doubts) {
+    private static Optional<String> putEntity(
+            ObjectNode mapping, ObjectNode notation, TableSample table, Path file, List<String> doubts) {
         String noun = Names.nounOfFile(FileColumns.bareName(file));
         Optional<String> column = table.publisherId();
         if (column.isEmpty()) {
             doubts.add("No column with the entity's id was recognized, so each file is one entity.");
-            mapping.put("fileName", "(?<file>.+?)(\\.\\w+)?")
-                    .put("entity", "{file}")
-                    .put("topic", "readings/{file}");
+            notation.put("name", "(?<file>.+?)(\\.\\w+)?");
+            mapping.put("entity", "{/file}").put("to", "readings/{/file}");
             return column;
         }
         if (table.named("name").anyMatch(column.get()::equals)) {
             doubts.add("Check \"entity\": no id was recognized, and entities with the same name become one entity.");
         }
-        String id = "{" + column.get().strip() + "}";
+        String id = "{" + pointer(column.get()) + "}";
         String prefix = table.idPrefix(column.get(), noun);
-        mapping.put("entity", prefix + id).put("topic", (prefix.isEmpty() ? noun + "/" : prefix) + id);
+        mapping.put("entity", prefix + id).put("to", (prefix.isEmpty() ? noun + "/" : prefix) + id);
         return column;
     }
 
     /** Adds the time's keys to the mapping. {@code zone} is null if the times need no assumption about their zone. */
     private static void putTime(ObjectNode json, TimeGuess time, @Nullable ZoneId zone, List<String> doubts) {
-        time.columns().stream().map(String::strip).forEach(json.putArray("columns")::add);
-        json.put("format", time.format());
+        List<String> parts = time.columns().stream().map(MappingGuess::pointer).toList();
+        json.put("time", parts.size() == 1 ? parts.get(0) : "{" + String.join("} {", parts) + "}");
+        json.put("time-format", time.format());
         if (!time.format().startsWith("epoch")) {
-            json.put("zone", zone == null ? "UTC" : zone.getId());
+            json.put("time-zone", zone == null ? "UTC" : zone.getId());
         }
         if (zone != null) {
-            doubts.add("The times have no offset from UTC. Check \"zone\": " + zone + " is only this computer's zone.");
+            doubts.add("The times have no offset from UTC. Check \"time-zone\": " + zone
+                    + " is only this computer's zone.");
         }
         if (time.isAmbiguous()) {
-            doubts.add("The dates could also have the month first. Check \"format\".");
+            doubts.add("The dates could also have the month first. Check \"time-format\".");
         }
     }
 
-    private static void putPayload(ObjectNode json, List<String> columns, boolean isJson) {
-        List<String> stripped = columns.stream().map(String::strip).toList();
-        List<String> fields = isJson ? withDistinctKeys(stripped) : stripped;
-        fields.forEach(json.putArray("columns")::add);
-        if (fields.stream().map(PayloadForm.Json::key).noneMatch("time"::equals)) {
-            json.put("time", "time");
+    /** Adds {@code fields} to the mapping, unless there are so many columns that the whole row must be the payload. */
+    private static void putFields(ObjectNode mapping, List<String> columns, boolean isJson) {
+        List<String> names = columns.stream()
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        ObjectNode fields = mapping.objectNode().put("time", "event_time");
+        for (String column : isJson ? withDistinctKeys(names) : names) {
+            fields.put(key(column), pointer(column));
         }
+        if (fields.size() <= Mapping.MAX_FIELDS) {
+            mapping.set("fields", fields);
+        }
+    }
+
+    private static String pointer(String column) {
+        return JsonColumns.pointer(column.strip());
+    }
+
+    /** Returns the field name for a column: the column's name, or the last segment if it is a JSON Pointer. */
+    private static String key(String column) {
+        return column.startsWith("/") ? column.substring(column.lastIndexOf('/') + 1) : column;
     }
 
     /**
@@ -206,10 +227,10 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
      */
     private static List<String> withDistinctKeys(List<String> columns) {
         Map<String, Long> uses =
-                columns.stream().collect(Collectors.groupingBy(PayloadForm.Json::key, Collectors.counting()));
+                columns.stream().collect(Collectors.groupingBy(MappingGuess::key, Collectors.counting()));
         Set<String> lifted = new LinkedHashSet<>();
         for (String column : columns) {
-            String key = PayloadForm.Json.key(column);
+            String key = key(column);
             boolean isUnclear = uses.getOrDefault(key, 0L) > 1 || key.matches("value|\\d");
             lifted.add(isUnclear ? parent(column).orElse(column) : column);
         }
@@ -237,9 +258,6 @@ public record MappingGuess(Mapping mapping, String json, List<String> doubts, bo
     }
 
     private static String inline(JsonNode value) {
-        if (value.isArray()) {
-            return value.valueStream().map(MappingGuess::inline).collect(Collectors.joining(", ", "[", "]"));
-        }
         return value.isObject() ? members(value, "{", ", ", "}") : value.toString();
     }
 

@@ -32,18 +32,25 @@ final class PublicationIds {
         this.origin = origin.getBytes(StandardCharsets.UTF_8);
     }
 
-    String of(long lineNumber, EntityId entity, TopicName topic, byte[] content) {
+    /** Computes an id. The suffix distinguishes the publications that can be made of one content. */
+    String of(long lineNumber, EntityId entity, TopicName topic, byte[] content, String suffix) {
         part(origin);
         sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, lineNumber));
         part(entity.bytes());
         part(topic.value().getBytes(StandardCharsets.UTF_8));
-        part(content);
+        part(content, suffix.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
     }
 
     /** Hashes one part, preceded by its length, so that the parts "ab", "c" and "a", "bc" give different ids. */
-    private void part(byte[] bytes) {
-        sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
-        sha256.update(bytes);
+    private void part(byte[]... pieces) {
+        int length = 0;
+        for (byte[] piece : pieces) {
+            length += piece.length;
+        }
+        sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, length));
+        for (byte[] piece : pieces) {
+            sha256.update(piece);
+        }
     }
 }

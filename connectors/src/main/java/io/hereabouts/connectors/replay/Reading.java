@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param file the index of the row's file among the replayed files, starting at 0
  * @param line the line number in that file, starting at 1
  * @param publicationId 32 hexadecimal digits, from {@link PublicationIds}
- * @param location the row's position, which can be 0,0; null if the row has none
+ * @param location the row's position, which is 0,0 if the device had no fix; null if the row has none
+ * @param accuracy the accuracy of the position in meters; 0 if it is unknown
  */
 record Reading(
         long eventTime,
@@ -29,19 +30,20 @@ record Reading(
         TopicName topic,
         String publicationId,
         String payload,
-        @Nullable Location location) {
+        @Nullable Location location,
+        float accuracy) {
 
     /** Orders by event time. Readings with the same time are ordered by file, and then by line number. */
     static final Comparator<Reading> BY_TIME = Comparator.comparingLong(Reading::eventTime)
             .thenComparingInt(Reading::file)
             .thenComparingLong(Reading::line);
 
-    Publication publication(Mapping mapping, String publisher, List<UserProperty> properties) {
+    Publication publication(RowMapping mapping, String publisher, List<UserProperty> properties) {
         return new Publication(
                 topic.value(),
                 location == null || location.isNoFix()
                         ? null
-                        : new LonLat(location.lon(), location.lat(), 0f, /* shown= */ true, null),
+                        : new LonLat(location.lon(), location.lat(), accuracy, /* shown= */ true, null),
                 null,
                 publicationId,
                 publisher,
@@ -51,7 +53,7 @@ record Reading(
                 eventTime,
                 null,
                 1,
-                mapping.contentType(),
+                "application/json",
                 null,
                 null,
                 properties,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplayConfig(
         List<Path> files,
-        Mapping mapping,
+        RowMapping mapping,
         Pace pace,
         EventWindow window,
         boolean sorted,
@@ -59,9 +59,9 @@ public record ReplayConfig(
         }
     }
 
-    private static void check(Path file, Mapping mapping, @Nullable Path rejects, List<String> problems) {
+    private static void check(Path file, RowMapping mapping, @Nullable Path rejects, List<String> problems) {
         try {
-            var unused = mapping.fileColumns().of(file);
+            var unused = mapping.file().columns().of(file);
             if (rejects != null && Files.exists(rejects) && Files.isSameFile(file, rejects)) {
                 problems.add(file + ": is also the file for rejects");
             }
@@ -71,7 +71,7 @@ public record ReplayConfig(
     }
 
     /** Returns the default configuration, which sorts all rows and sends them without waiting. */
-    public static ReplayConfig of(List<Path> files, Mapping mapping) {
+    public static ReplayConfig of(List<Path> files, RowMapping mapping) {
         return new ReplayConfig(
                 files,
                 mapping,

@@ -1,9 +1,9 @@
 package io.hereabouts.connectors.replay;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.topic.TopicName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -14,6 +14,8 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,32 +27,28 @@ import org.jspecify.annotations.Nullable;
 final class RowReader implements Readings {
 
     private final Path file;
-    private final int index;
     private final Lines lines;
-    private final Mapping mapping;
-    private final EventWindow window;
+    private final RowMapping mapping;
     private final Listener listener;
     private final Charset encoding;
     private final CharsetDecoder decoder;
     private final Map<String, String> ofName;
-    private final PublicationIds ids;
+    private final RowMapper mapper;
     private final LineParser parser;
-    private final OverlapOrder overlaps = new OverlapOrder();
+    private final Deque<Reading> pending = new ArrayDeque<>();
 
-    private RowReader(Path file, int index, Lines lines, Mapping mapping, EventWindow window, Listener listener)
+    private RowReader(Path file, int index, Lines lines, RowMapping mapping, EventWindow window, Listener listener)
             throws IOException {
         this.file = file;
-        this.index = index;
         this.lines = lines;
         this.mapping = mapping;
-        this.window = window;
         this.listener = listener;
-        this.encoding = mapping.encodingOf(file);
+        this.encoding = mapping.file().encodingOf(file);
         this.decoder = encoding.newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
-        this.ofName = mapping.fileColumns().of(file);
-        this.ids = new PublicationIds(String.join("/", ofName.values()));
+        this.ofName = mapping.file().columns().of(file);
+        this.mapper = new RowMapper(mapping, window, index, String.join("/", ofName.values()));
         this.parser = parser();
     }
 
@@ -61,11 +59,11 @@ final class RowReader implements Readings {
      * @throws DamagedFileException if not even the first line or track point can be read
      * @throws InvalidFileException if a CSV file lacks a column that the mapping needs
      */
-    static RowReader open(Path file, int index, Mapping mapping, EventWindow window, Listener listener)
+    static RowReader open(Path file, int index, RowMapping mapping, EventWindow window, Listener listener)
             throws IOException {
         InputStream in = PackedFile.open(file);
         try {
-            Lines lines = mapping.formatOf(file) == LineFormat.GPX ? GpxPoints.of(file, in) : ByteLines.of(in);
+            Lines lines = mapping.file().formatOf(file) == LineFormat.GPX ? GpxPoints.of(file, in) : ByteLines.of(in);
             return new RowReader(file, index, lines, mapping, window, listener);
         } catch (IOException | RuntimeException e) {
             in.close();
@@ -74,12 +72,16 @@ final class RowReader implements Readings {
     }
 
     private LineParser parser() throws IOException {
-        if (mapping.formatOf(file) != LineFormat.CSV) {
+        if (mapping.file().formatOf(file) != LineFormat.CSV) {
             return new JsonParser();
         }
-        List<String> header = mapping.csv().header();
+        CsvFormat csv = mapping.file().csv();
         try {
-            return CsvParser.of(mapping.csv(), header.isEmpty() ? firstLine() : header, mapping.columns());
+            return new CsvParser(
+                    csv,
+                    csv.header().isEmpty() ? firstLine() : csv.header(),
+                    mapping.columns(),
+                    mapping.shared().readsOnlyPayloadKeys());
         } catch (IllegalArgumentException e) {
             throw new InvalidFileException(file, String.valueOf(e.getMessage()));
         }
@@ -91,7 +93,7 @@ final class RowReader implements Readings {
             throw new DamagedFileException(file, "is empty, expected a line with the names of the columns");
         }
         try {
-            return mapping.csv().splitter().split(text(first));
+            return mapping.file().csv().splitter().split(text(first));
         } catch (BadLineException e) {
             throw new InvalidFileException(file, "line 1: " + e.getMessage());
         }
@@ -114,7 +116,11 @@ final class RowReader implements Readings {
     }
 
     private @Nullable Reading nextReading() throws IOException {
-        for (byte[] line = read(); line != null; line = read()) {
+        while (pending.isEmpty()) {
+            byte[] line = read();
+            if (line == null) {
+                return null;
+            }
             // The interrupt flag is checked here, because skipping the rows outside the time window can take very long.
             if (Thread.interrupted()) {
                 throw new InterruptedIOException("interrupted");
@@ -123,15 +129,12 @@ final class RowReader implements Readings {
                 continue;
             }
             try {
-                Reading reading = reading(line);
-                if (reading != null) {
-                    return reading;
-                }
+                convert(line);
             } catch (BadLineException e) {
                 listener.badLine(file, encoding, lines.number(), e, line);
             }
         }
-        return null;
+        return pending.remove();
     }
 
     private byte @Nullable [] read() throws IOException {
@@ -150,35 +153,25 @@ final class RowReader implements Readings {
         }
     }
 
-    /** Converts a line into a reading. Returns null if its event time is outside the window. */
-    private @Nullable Reading reading(byte[] line) throws BadLineException {
+    /** Adds the readings of a line to the pending ones. A bad item throws after the other items have been added. */
+    private void convert(byte[] line) throws BadLineException {
         if (lines.tooLong()) {
             throw new BadLineException(
                     Kind.TOO_LONG, "line is longer than " + ByteLines.MAX_BYTES + " bytes, the rest is cut off");
         }
         String text = text(line);
-        Row row = parser.parse(text);
-        if (!ofName.isEmpty()) {
-            row = new RowOfFile(ofName, row);
+        JsonNode row = parser.parse(text);
+        if (row instanceof ObjectNode object) {
+            ofName.forEach(object::put);
         }
-        EntityId entity = mapping.entityOf(row);
-        EventTimes.EventTime time = mapping.time().of(row, entity, overlaps, window);
-        if (!window.contains(time.millis())) {
-            listener.outside(time.millis());
-            return null;
+        RowMapper.Result result = mapper.map(new RowMapper.Row(
+                lines.number(), text.getBytes(StandardCharsets.UTF_8), row, MissingNode.getInstance()));
+        pending.addAll(result.readings);
+        result.outside.forEach(listener::outside);
+        result.warnings.forEach(warning -> listener.warning(file, lines.number(), warning));
+        if (result.problem != null) {
+            throw result.problem;
         }
-        TopicName topic = mapping.topicOf(row);
-        Location location = mapping.locationOf(row);
-        String payload = mapping.payload().of(row, time.millis());
-        if (time.warning() != null) {
-            listener.warning(file, lines.number(), time.warning());
-        }
-        if (location != null && location.isNoFix()) {
-            listener.warning(file, lines.number(), RowWarning.NO_FIX);
-        }
-        // The payload distinguishes equal lines of two files that have different headers or mappings.
-        String id = ids.of(lines.number(), entity, topic, (text + '\n' + payload).getBytes(StandardCharsets.UTF_8));
-        return new Reading(time.millis(), index, lines.number(), entity, topic, id, payload, location);
     }
 
     private String text(byte[] line) throws BadLineException {

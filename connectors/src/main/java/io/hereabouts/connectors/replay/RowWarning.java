@@ -7,7 +7,7 @@ public enum RowWarning {
     OVERLAP_EARLIER("its local time occurs twice (daylight saving time); using the earlier instant"),
     OVERLAP_LATER("its local time occurs twice (daylight saving time); using the later instant"),
     GAP_SHIFTED("its local time does not exist (daylight saving time); shifting it forward by the gap"),
-    NO_FIX("its location is 0,0, which means no fix; it is sent without a location"),
+    NO_FIX("it has no fix, because its location is 0,0 or 'when' is false; it is sent without a location"),
     OUT_OF_ORDER("its time is earlier than that of a previous row; sending it at once");
 
     private final String text;

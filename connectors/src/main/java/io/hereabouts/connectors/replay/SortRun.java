@@ -54,6 +54,7 @@ final class SortRun implements Readings {
             out.writeDouble(location.lon());
             out.writeDouble(location.lat());
         }
+        out.writeFloat(r.accuracy());
     }
 
     @Override
@@ -74,7 +75,8 @@ final class SortRun implements Readings {
                 TopicName.parse(text()),
                 text(),
                 text(),
-                in.readBoolean() ? new Location(in.readDouble(), in.readDouble()) : null);
+                in.readBoolean() ? new Location(in.readDouble(), in.readDouble()) : null,
+                in.readFloat());
     }
 
     private String text() throws IOException {

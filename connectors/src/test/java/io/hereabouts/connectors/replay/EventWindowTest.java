@@ -3,6 +3,7 @@ package io.hereabouts.connectors.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,7 @@ class EventWindowTest {
         "'', is not a time such as",
     })
     void shouldRefuseOtherTimesAndThoseThatAreNotOneInstant(String text, String problem) throws Exception {
-        Mapping mapping = berlin();
+        RowMapping mapping = berlin();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EventWindow.ALL.from(text, mapping))
                 .withMessageContaining("'" + text + "'")
@@ -50,7 +51,7 @@ class EventWindowTest {
 
     @Test
     void shouldRefuseAnEmptyWindowAndLocalTimesWithoutAZone() throws Exception {
-        Mapping epoch = mapping("\"format\": \"epoch-millis\"");
+        RowMapping epoch = mapping("time-format: epoch-millis");
         EventWindow from = EventWindow.ALL.from("2024-03-31T02:00Z", epoch);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> from.to("2024-03-31T02:00Z", epoch))
@@ -60,12 +61,11 @@ class EventWindowTest {
                 .withMessageContaining("the mapping no time zone");
     }
 
-    private static Mapping berlin() throws InvalidMappingException {
-        return mapping("\"format\": \"iso\", \"zone\": \"Europe/Berlin\"");
+    private static RowMapping berlin() throws InvalidDocumentException {
+        return mapping("time-zone: Europe/Berlin");
     }
 
-    private static Mapping mapping(String time) throws InvalidMappingException {
-        return Mapping.parse("{\"entity\": \"{id}\", \"topic\": \"t\", \"payload\": {\"template\": \"\u00fc{id}\"},"
-                + " \"time\": {\"columns\": [\"at\"], " + time + "}}");
+    private static RowMapping mapping(String time) throws InvalidDocumentException {
+        return RowMapping.parse("{entity: e, to: t, time: /at, " + time + "}");
     }
 }

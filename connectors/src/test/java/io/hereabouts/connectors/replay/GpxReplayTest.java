@@ -78,7 +78,7 @@ class GpxReplayTest extends InMemoryReplay {
                 "<extensions><x:all xmlns:x='urn:x'> <x:hr>91</x:hr> </x:all></extensions></trkpt>",
                 CLOSE);
 
-        run(config(file, "{\"format\": \"gpx\", \"entity\": \"bus/7\", \"payload\": {\"columns\": [\"hr\"]}}"));
+        run(config(file, "{file: {format: gpx}, entity: bus/7, fields: {hr: /hr}}"));
 
         assertThat(sink.sent.get(0).entity().value()).isEqualTo("bus/7");
         assertThat(text(sink.sent.get(0).publication())).isEqualTo("{\"hr\":91}");
@@ -97,8 +97,8 @@ class GpxReplayTest extends InMemoryReplay {
 
         assertThat(bad)
                 .containsExactly(
-                        "a.gpx:2 has no field 'time'",
-                        "a.gpx:3 lat is \"north\", expected degrees",
+                        "a.gpx:2 time: /time has no value",
+                        "a.gpx:3 location: /lat is not a number",
                         "a.gpx:4 line is longer than 1048576 bytes, the rest is cut off");
         assertThat(sink.sent).hasSize(1);
     }
@@ -113,7 +113,7 @@ class GpxReplayTest extends InMemoryReplay {
                 Files.write(directory.resolve("cut.gpx.gz"), new byte[] {0x1f, (byte) 0x8b, 8}),
                 file("whole.gpx", OPEN, point(3), CLOSE));
 
-        ReplayReport report = run(ReplayConfig.of(files, Mapping.gpx()).withSorted(sorted));
+        ReplayReport report = run(ReplayConfig.of(files, RowMapping.gpx()).withSorted(sorted));
 
         assertThat(sink.sent).extracting(sent -> sent.entity().value()).containsExactly("cut/1", "whole/1");
         assertThat(report.badLines()).isEqualTo(Map.of("file", 4L));
@@ -147,7 +147,7 @@ class GpxReplayTest extends InMemoryReplay {
     }
 
     private ReplayReport replay(Path... files) throws Exception {
-        return run(ReplayConfig.of(List.of(files), Mapping.gpx()).withTemporary(directory));
+        return run(ReplayConfig.of(List.of(files), RowMapping.gpx()).withTemporary(directory));
     }
 
     private static String point(int second) {

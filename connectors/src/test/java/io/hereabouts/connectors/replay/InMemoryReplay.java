@@ -2,6 +2,7 @@ package io.hereabouts.connectors.replay;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.avro.Publication;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +20,10 @@ abstract class InMemoryReplay {
 
     static final String MAPPING =
             """
-            {"entity": "mq/{mq}", "topic": "sensors/{mq}/traffic", "separator": ";", "decimal": ",",
-             "time": {"columns": ["tag", "stunde"], "format": "dd.MM.yyyy H", "zone": "Europe/Berlin"},
-             "payload": {"columns": ["q", "v", "ort"], "time": "time"}}""";
+            {"entity": "mq/{/mq}", "to": "sensors/{/mq}/traffic", "time": "{/tag} {/stunde}",
+             "time-format": "dd.MM.yyyy H", "time-zone": "Europe/Berlin",
+             "fields": {"time": "event_time", "q": "/q", "v": "/v", "ort": "/ort"},
+             "file": {"separator": ";", "decimal": ","}}""";
 
     @TempDir
     Path directory;
@@ -51,8 +53,8 @@ abstract class InMemoryReplay {
         return Replay.run(config, sink, clock, progress);
     }
 
-    ReplayConfig config(Path file, String mapping) throws InvalidMappingException {
-        return ReplayConfig.of(List.of(file), Mapping.parse(mapping)).withTemporary(directory);
+    ReplayConfig config(Path file, String mapping) throws InvalidDocumentException {
+        return ReplayConfig.of(List.of(file), RowMapping.parse(mapping)).withTemporary(directory);
     }
 
     /**

@@ -31,11 +31,13 @@ class MappingGuessTest {
                 .isEqualTo(
                         """
                         {
-                          "entity": "vehicle/{vehicle_id}",
-                          "topic": "vehicle/{vehicle_id}",
-                          "time": {"columns": ["timestamp"], "format": "iso", "zone": "UTC"},
-                          "location": {"lon": "longitude", "lat": "latitude"},
-                          "payload": {"columns": ["route_id", "speed"], "time": "time"}
+                          "entity": "vehicle/{/vehicle_id}",
+                          "to": "vehicle/{/vehicle_id}",
+                          "time": "/timestamp",
+                          "time-format": "iso",
+                          "time-zone": "UTC",
+                          "location": {"lon": "/longitude", "lat": "/latitude"},
+                          "fields": {"time": "event_time", "route_id": "/route_id", "speed": "/speed"}
                         }""");
         assertThat(guess.doubts()).isEmpty();
     }
@@ -46,8 +48,10 @@ class MappingGuessTest {
 
         assertThat(guess.json())
                 .contains(
-                        "\"entity\": \"{mq_name}\"",
-                        "[\"tag\", \"stunde\"], \"format\": \"d.M.yyyy H\", \"zone\": \"Europe/Berlin\"",
+                        "\"entity\": \"{/mq_name}\"",
+                        "\"time\": \"{/tag} {/stunde}\"",
+                        "\"time-format\": \"d.M.yyyy H\"",
+                        "\"time-zone\": \"Europe/Berlin\"",
                         "\"separator\": \";\"",
                         "\"decimal\": \",\"");
         assertThat(guess.doubts())
@@ -64,9 +68,10 @@ class MappingGuessTest {
         assertThat(guess("hfp.json", line.replace('\'', '"') + "broken\n").json())
                 .contains(
                         "\"entity\": \"veh/{/VP/veh}\"",
-                        "[\"/VP/ts\"], \"format\": \"epoch-millis\"}",
+                        "\"time\": \"/VP/ts\"",
+                        "\"time-format\": \"epoch-millis\"",
                         "{\"lon\": \"/VP/long\", \"lat\": \"/VP/lat\"}",
-                        "\"columns\": [\"/VP/spd\", \"/gps/hdop\"]",
+                        "\"spd\": \"/VP/spd\", \"hdop\": \"/gps/hdop\"}",
                         "\"format\": \"ndjson\"");
     }
 
@@ -75,16 +80,16 @@ class MappingGuessTest {
             delimiterString = " => ",
             quoteCharacter = '`',
             value = {
-                "'free':{'value':1},'total':{'value':39} => ['free', 'total']",
-                "'free':{'type':'Property','value':1} => ['free']",
-                "'data':{'in':{'n':1},'out':{'n':2,'max':3},'ok':true} => ['/data/in', '/data/out', '/data/ok']",
-                "'a':{'b':{'n':1}},'c':{'b':{'n':2}},'n':3 => ['a', 'c', 'n']"
+                "'free':{'value':1},'total':{'value':39} => 'free': '/free', 'total': '/total'",
+                "'free':{'type':'Property','value':1} => 'free': '/free'",
+                "'data':{'in':{'n':1},'out':{'n':2,'max':3},'ok':true} => 'in': '/data/in', 'out': '/data/out', 'ok': '/data/ok'",
+                "'a':{'b':{'n':1}},'c':{'b':{'n':2}},'n':3 => 'a': '/a', 'c': '/c', 'n': '/n'"
             })
     void shouldLeaveOutNoNestedField(String fields, String columns) throws IOException {
         String line = "{'id':'P0','time':'2024-03-01T08:00:00Z'," + fields + "}";
 
         assertThat(guess("a.ndjson", line.replace('\'', '"')).json())
-                .contains("\"payload\": {\"columns\": " + columns.replace('\'', '"'));
+                .contains("\"event_time\", " + columns.replace('\'', '"') + "}");
     }
 
     @Test
@@ -99,13 +104,13 @@ class MappingGuessTest {
     @CsvSource(
             delimiterString = " => ",
             value = {
-                "VesselName,MMSI~ANNA,367000001~ANNA,367000002 => mmsi/{MMSI}",
-                "station,SourceMMSI~north,219000001 => mmsi/{SourceMMSI}",
-                "icao24,origin_name~4b1816,Zurich => {icao24}",
-                "station,station_id~Main Street,a7 => {station_id}",
-                "station_name,id~Main Street,a7~Main Street,a8~Mill,a9 => {id}",
-                "vehicle_type_id,bike_id~scooter,a7 => {bike_id}",
-                "id,route_id,vehicle_name~1,7,Anna~2,7,Anna => {vehicle_name}"
+                "VesselName,MMSI~ANNA,367000001~ANNA,367000002 => mmsi/{/MMSI}",
+                "station,SourceMMSI~north,219000001 => mmsi/{/SourceMMSI}",
+                "icao24,origin_name~4b1816,Zurich => {/icao24}",
+                "station,station_id~Main Street,a7 => {/station_id}",
+                "station_name,id~Main Street,a7~Main Street,a8~Mill,a9 => {/id}",
+                "vehicle_type_id,bike_id~scooter,a7 => {/bike_id}",
+                "id,route_id,vehicle_name~1,7,Anna~2,7,Anna => {/vehicle_name}"
             })
     void shouldPreferAnIdToANameThatEntitiesCanShare(String rows, String entity) throws IOException {
         String text = "time," + rows.replace("~", "\n2024-03-01T08:00:00,");
@@ -124,7 +129,7 @@ class MappingGuessTest {
     void shouldNotTakeTheLocalZoneForTimesThatAreKnownToBeUtc(String id, String time) throws IOException {
         MappingGuess guess = guess("a.csv", id + "," + time + "\n367000001,2024-03-01T08:00:00\n");
 
-        assertThat(guess.json()).contains("\"zone\": \"UTC\"");
+        assertThat(guess.json()).contains("\"time-zone\": \"UTC\"");
         assertThat(guess.doubts()).noneMatch(doubt -> doubt.contains("zone"));
     }
 
@@ -144,7 +149,7 @@ class MappingGuessTest {
     void shouldRecognizeTheFormatOfTimes(String time, String format, boolean ambiguous) throws IOException {
         MappingGuess guess = guess("a.csv", "id,time\na," + time + "\n");
 
-        assertThat(guess.json()).contains("\"format\": \"" + format + "\"");
+        assertThat(guess.json()).contains("\"time-format\": \"" + format + "\"");
         assertThat(guess.doubts().toString().contains("month first")).isEqualTo(ambiguous);
     }
 
@@ -152,7 +157,7 @@ class MappingGuessTest {
     void shouldMakeEachFileAnEntityIfNoColumnIsAnId() throws IOException {
         assertThat(guess("link7.csv", "TIMESTAMP,vehicleCount\n2014-08-25T00:00:00Z,3\n")
                         .json())
-                .contains("\"entity\": \"{file}\"");
+                .contains("\"entity\": \"{/file}\"");
     }
 
     @Test

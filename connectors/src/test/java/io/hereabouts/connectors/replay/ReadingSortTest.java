@@ -33,7 +33,8 @@ class ReadingSortTest {
                     TopicName.parse("s/" + id),
                     "0123456789abcdef0123456789abcdef",
                     "{\"n\":" + line + "}",
-                    line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90))));
+                    line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90)),
+                    line % 3));
         }
         List<Reading> expected = readings.stream().sorted(Reading.BY_TIME).toList();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Publication;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class RecordMapperTest {
 
-    private static final String KEYED = "{\"entity\": \"{kafka.key}\", \"topic\": \"traffic/{kafka.key}\"}";
+    private static final String KEYED = "{\"entity\": \"{kafka.key}\", \"to\": \"traffic/{kafka.key}\"}";
 
     @Test
     void shouldDefaultToTheTimestampAndTheValueOfARecord() throws Exception {
@@ -39,40 +40,56 @@ class RecordMapperTest {
 
     @Test
     void shouldRefuseARecordThatDoesNotFit() {
-        assertThatThrownBy(() -> map(KEYED, 0, 0, null, "{}")).hasMessage("has no kafka.key");
-        String doubling = "{\"entity\": \"e\", \"topic\": \"t\", \"payload\": {\"template\": \"{a}{a}\"}}";
+        assertThatThrownBy(() -> map(KEYED, 0, 0, null, "{}")).hasMessage("to: kafka.key has no value");
+        String doubling = "{entity: e, to: t, fields: {a: /a, b: /a}}";
         assertThatThrownBy(() -> map(doubling, 0, 0, null, "{\"a\": \"" + "x".repeat(600_000) + "\"}"))
-                .hasMessage("payload has 1200000 bytes, expected at most 1048576");
+                .hasMessage("payload: has more than 1048576 bytes as JSON");
+    }
+
+    @Test
+    void shouldDecodeOtherFormats() throws Exception {
+        byte[] cbor = HexFormat.of().parseHex("a1616e07");
+
+        assertThat(map("{format: cbor, entity: e, to: t}", 0, 0, null, cbor)
+                        .getPayload()
+                        .array())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("{\"n\":7}");
+        assertThat(map("{entity: e, to: t, fields: {state: text}}", 0, 0, null, "on")
+                        .getPayload()
+                        .array())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("{\"state\":\"on\"}");
     }
 
     @Test
     void shouldRefuseARecordThatAnEdgeWouldNotDeliver() {
-        assertThatThrownBy(() -> map(KEYED, 0, 0, "d\uffff", "{}"))
+        assertThatThrownBy(() -> map("{entity: '{kafka.key}', to: t}", 0, 0, "d\uffff", "{}"))
                 .isInstanceOf(BadLineException.class)
                 .hasMessageContainingAll("entity id", "U+FFFF at index 1");
-        assertThatThrownBy(() -> map("{\"entity\": \"e\", \"topic\": \"t/{kafka.key}\"}", 0, 0, "\n", "{}"))
+        assertThatThrownBy(() -> map("{\"entity\": \"e\", \"to\": \"t/{kafka.key}\"}", 0, 0, "\n", "{}"))
                 .isInstanceOf(BadLineException.class)
                 .hasMessageContainingAll("topic name", "U+000A at index 2");
     }
 
     @Test
     void shouldRefuseARecordThatForgesAnEventOfTheTracker() {
-        assertThatThrownBy(() -> map(
-                        "{\"entity\": \"e\", \"topic\": \"{kafka.key}\"}", 0, 0, "$hereabouts/events/a/silent", "{}"))
+        assertThatThrownBy(() ->
+                        map("{\"entity\": \"e\", \"to\": \"{kafka.key}\"}", 0, 0, "$hereabouts/events/a/silent", "{}"))
                 .isInstanceOf(BadLineException.class)
-                .hasMessageContaining("begins with $");
+                .hasMessageContaining("is reserved");
     }
 
     @Test
     void shouldRefuseAMappingThatNeedsFiles() {
-        assertThatThrownBy(() -> Mapping.parseForRecords("{\"format\": \"csv\", \"fileName\": \"(?<id>.*)\"}"))
+        assertThatThrownBy(() -> RowMapping.parseForRecords("{format: csv, file: {name: '(?<id>.*)'}}"))
                 .hasMessageContainingAll(
-                        "format: expected none", "fileName: is allowed only for files", "entity: is missing");
+                        "format: expected json", "file.name: is allowed only for files", "entity: is missing");
     }
 
     @Test
     void shouldTakeZeroZeroForNoLocation() throws Exception {
-        String located = KEYED.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},");
+        String located = KEYED.replaceFirst("\\{", "{\"location\": {\"lon\": \"/x\", \"lat\": \"/y\"},");
 
         assertThat(map(located, 0, 0, "d1", "{\"x\": 0, \"y\": 0.0}").getLocation())
                 .isNull();
@@ -82,7 +99,11 @@ class RecordMapperTest {
 
     private static Publication map(String mapping, int partition, long offset, @Nullable String key, String value)
             throws Exception {
-        byte[] json = value.getBytes(StandardCharsets.UTF_8);
+        return map(mapping, partition, offset, key, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Publication map(String mapping, int partition, long offset, @Nullable String key, byte[] value)
+            throws Exception {
         ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(
                 "readings",
                 partition,
@@ -92,11 +113,14 @@ class RecordMapperTest {
                 -1,
                 -1,
                 key == null ? null : key.getBytes(StandardCharsets.UTF_8),
-                json,
+                value,
                 new RecordHeaders(),
                 Optional.empty());
-        return new RecordMapper(Mapping.parseForRecords(mapping))
-                .map(record, json, List.of())
-                .publication();
+        var result = new RecordMapper(RowMapping.parseForRecords(mapping)).map(record, value, List.of());
+        BadLineException problem = result.problem();
+        if (problem != null) {
+            throw problem;
+        }
+        return result.publications().get(0).publication();
     }
 }

@@ -38,7 +38,7 @@ class ReplayFailureTest extends InMemoryReplay {
                         "",
                         "A;31.02.2024;0;1;1;x",
                         "A;31.03.2024;2;1;1;x",
-                        "A\u0001;01.03.2024;3;1;1;x",
+                        "A".repeat(2_000) + ";01.03.2024;3;1;1;x",
                         "A+;01.03.2024;3;1;1;x",
                         "A;01.03.2024;4;\"1;1;x",
                         "A;27.10.2024;2;1;1;x"),
@@ -57,11 +57,11 @@ class ReplayFailureTest extends InMemoryReplay {
         assertThat(bad)
                 .containsExactly(
                         "bad.csv:3 has 2 columns, expected 6",
-                        "bad.csv:5 time '31.02.2024 0' of tag, stunde is not dd.MM.yyyy H",
-                        "bad.csv:6 time 2024-03-31T02:00 does not exist in Europe/Berlin; to publish the row, add"
-                                + " \"gap\": \"shift\" to \"time\" in the mapping",
-                        "bad.csv:7 entity id has a control character at index 4",
-                        "bad.csv:8 topic name has wildcard '+' at index 9",
+                        "bad.csv:5 time: {/tag} {/stunde} is '31.02.2024 0', expected dd.MM.yyyy H",
+                        "bad.csv:6 time: 2024-03-31T02:00 does not exist in Europe/Berlin; to publish the row,"
+                                + " set file.gap to shift",
+                        "bad.csv:7 entity: entity id has 2003 bytes, the limit is 256",
+                        "bad.csv:8 to: topic name has wildcard '+' at index 9",
                         "bad.csv:9 quote of column 4 is not closed",
                         "bad.csv:11 is not UTF-8",
                         "bad.csv:12 line is longer than 1048576 bytes, the rest is cut off");
@@ -138,7 +138,7 @@ class ReplayFailureTest extends InMemoryReplay {
     @Test
     void shouldStopWhenItIsInterruptedAmongRowsThatItDoesNotSend() throws Exception {
         ReplayConfig nothing = config(file("mq;tag;stunde;q;v;ort", "A;01.03.2024;1;1;1;x"), MAPPING)
-                .withWindow(EventWindow.ALL.from("2025-01-01", Mapping.parse(MAPPING)));
+                .withWindow(EventWindow.ALL.from("2025-01-01", RowMapping.parse(MAPPING)));
         for (boolean sorted : List.of(false, true)) {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> run(nothing.withSorted(sorted)))
@@ -166,7 +166,7 @@ class ReplayFailureTest extends InMemoryReplay {
         Path empty = Files.createFile(directory.resolve("empty.csv"));
         Path twice = file("twice.csv", "mq;mq;tag;stunde;q;v;ort");
         for (boolean sorted : List.of(false, true)) {
-            assertThatThrownBy(() -> run(ReplayConfig.of(List.of(good, other), Mapping.parse(MAPPING))
+            assertThatThrownBy(() -> run(ReplayConfig.of(List.of(good, other), RowMapping.parse(MAPPING))
                             .withSorted(sorted)))
                     .isInstanceOf(InvalidFileException.class)
                     .hasMessage(other + ": has no column ort, stunde, v; its columns are mq, tag, q");
@@ -186,7 +186,7 @@ class ReplayFailureTest extends InMemoryReplay {
                 Files.write(directory.resolve("broken.csv.gz"), Arrays.copyOf(packed.toByteArray(), packed.size() - 8));
         Path whole = file("mq;tag;stunde;q;v;ort", "B;01.03.2024;2;1;1;x");
 
-        ReplayReport report = run(ReplayConfig.of(List.of(file("empty.csv"), file, whole), Mapping.parse(MAPPING)));
+        ReplayReport report = run(ReplayConfig.of(List.of(file("empty.csv"), file, whole), RowMapping.parse(MAPPING)));
 
         assertThat(report.sent()).isEqualTo(2);
         assertThat(bad)
@@ -216,7 +216,7 @@ class ReplayFailureTest extends InMemoryReplay {
 
     @Test
     void shouldReportAllThatIsWrongWithTheConfigurationAtOnce() throws Exception {
-        Mapping mapping = Mapping.parse(MAPPING);
+        RowMapping mapping = RowMapping.parse(MAPPING);
         Path file = file("mq;tag;stunde;q;v;ort");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ReplayConfig.of(List.of(directory.resolve("none"), directory), mapping)

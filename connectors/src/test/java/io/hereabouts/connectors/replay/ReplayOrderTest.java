@@ -78,7 +78,7 @@ class ReplayOrderTest extends InMemoryReplay {
         Path c = file("c.csv", "mq;tag;stunde;q;v;ort");
         for (boolean sorted : List.of(false, true)) {
             sink.sent.clear();
-            ReplayReport report = run(ReplayConfig.of(List.of(a, c, b), Mapping.parse(MAPPING))
+            ReplayReport report = run(ReplayConfig.of(List.of(a, c, b), RowMapping.parse(MAPPING))
                     .withTemporary(directory)
                     .withSorted(sorted));
             assertThat(sink.sent)
@@ -104,7 +104,7 @@ class ReplayOrderTest extends InMemoryReplay {
                 "B;01.03.2024;2;1;1;x",
                 "B;01.03.2024;6;1;1;x");
         Path b = file("b.csv", "mq;tag;stunde;q;v;ort", "C;01.03.2024;4;1;1;x");
-        ReplayReport report = run(ReplayConfig.of(List.of(a, b), Mapping.parse(MAPPING))
+        ReplayReport report = run(ReplayConfig.of(List.of(a, b), RowMapping.parse(MAPPING))
                 .withSorted(true)
                 .withPace(Pace.MAX.withSpeed(Speed.parse("3600"))));
         assertThat(sink.nanos).containsExactly(0L, 3_000_000_000L, 4_000_000_000L, 4_000_000_000L, 5_000_000_000L);

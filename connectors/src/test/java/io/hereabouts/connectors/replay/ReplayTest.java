@@ -1,6 +1,8 @@
 package io.hereabouts.connectors.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.LonLat;
@@ -15,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a replay turns rows into publications. */
 class ReplayTest extends InMemoryReplay {
@@ -37,7 +42,7 @@ class ReplayTest extends InMemoryReplay {
         assertThat(first.getQos()).isEqualTo(1);
         assertThat(first.getPublicationId()).matches("[0-9a-f]{32}");
         assertThat(text(sink.sent.get(1).publication()))
-                .isEqualTo("{\"time\":\"2024-03-01T00:00:00Z\",\"q\":7,\"v\":48.5,\"ort\":null}");
+                .isEqualTo("{\"time\":\"2024-03-01T00:00:00Z\",\"q\":7,\"v\":48.5}");
         assertThat(report.lines()).isEqualTo(3);
         assertThat(report.sent()).isEqualTo(2);
         assertThat(report.acknowledged()).isEqualTo(2);
@@ -59,7 +64,7 @@ class ReplayTest extends InMemoryReplay {
                 "A;01.03.2024;5;1;1;x;0;51,5");
 
         ReplayReport report =
-                run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"x\", \"lat\": \"y\"},")));
+                run(config(file, MAPPING.replaceFirst("\\{", "{\"location\": {\"lon\": \"/x\", \"lat\": \"/y\"},")));
 
         assertThat(sink.sent)
                 .extracting(sent -> sent.publication().getLocation())
@@ -67,9 +72,8 @@ class ReplayTest extends InMemoryReplay {
                         new LonLat(13.4, 52.5, 0f, true, null), null, null, new LonLat(0.0, 51.5, 0f, true, null));
         assertThat(report.warnings()).isEqualTo(Map.of("no_fix", 1L));
         assertThat(bad)
-                .satisfiesExactly(
-                        line -> assertThat(line).contains(":4 ", "y is null, expected degrees"),
-                        line -> assertThat(line).contains(":5 ", "lat 113.4 is outside"));
+                .satisfiesExactly(line -> assertThat(line).contains(":4 ", "/y has no value"), line -> assertThat(line)
+                        .contains(":5 ", "latitude 113.4 are not degrees"));
     }
 
     @Test
@@ -104,8 +108,8 @@ class ReplayTest extends InMemoryReplay {
     void shouldGiveEqualLinesOtherPublicationIdsIfTheHeaderOrTheFileNameChangesTheirMeaning() throws Exception {
         String mapping =
                 """
-                {"entity": "gate", "topic": "gate", "fileName": "(?<day>.{10}).*", "payload": {"columns": ["in"]},
-                 "time": {"columns": ["day", "hour"], "format": "yyyy-MM-dd H", "zone": "UTC"}}""";
+                {"entity": "gate", "to": "gate", "time": "{/day} {/hour}", "time-format": "yyyy-MM-dd H",
+                 "time-zone": "UTC", "fields": {"in": "/in"}, "file": {"name": "(?<day>.{10}).*"}}""";
 
         run(config(file("2024-03-01-a.csv", "hour,in,out", "8,1,2"), mapping));
         run(config(file("2024-03-01-b.csv", "hour,out,in", "8,1,2"), mapping));
@@ -135,44 +139,114 @@ class ReplayTest extends InMemoryReplay {
                 config(
                         file,
                         """
-                {"fileName": "sensors-(?<id>\\\\d+)\\\\..*", "entity": "s/{id}", "topic": "t/{id}",
-                 "time": {"columns": ["at"], "format": "epoch-seconds"},
-                 "payload": {"columns": ["id", "/data/speed", "/data/unit", "/data/tags"], "numbers": ["/data/speed"],
-                             "time": "time"}}"""));
+                {"entity": "s/{/id}", "to": "t/{/id}", "time": "/at", "time-format": "epoch-seconds",
+                 "fields": {"time": "event_time", "id": "/id", "speed": "/data/speed",
+                            "unit": "/data/unit", "tags": "/data/tags"},
+                 "file": {"name": "sensors-(?<id>\\\\d+)\\\\..*"}}"""));
 
         assertThat(sink.sent)
                 .extracting(s -> s.entity() + " " + text(s.publication()))
                 .containsExactly(
-                        "s/42 {\"time\":\"2023-11-14T22:13:20.500Z\",\"id\":\"42\",\"speed\":null,\"unit\":null,\"tags\":null}",
-                        "s/42 {\"time\":\"2023-11-14T22:13:21Z\",\"id\":\"42\",\"speed\":57.10,\"unit\":\"km/h\",\"tags\":[1,2]}");
-        assertThat(bad).hasSize(6);
-        assertThat(bad.subList(0, 3))
+                        "s/42 {\"time\":\"2023-11-14T22:13:20.500Z\",\"id\":\"42\"}",
+                        "s/42 {\"time\":\"2023-11-14T22:13:21Z\",\"id\":\"42\",\"speed\":57.10,\"unit\":\"km/h\",\"tags\":[1,2]}",
+                        "s/42 {\"time\":\"2023-11-14T22:13:22Z\",\"id\":\"42\",\"speed\":\"57\"}");
+        assertThat(bad).hasSize(5);
+        assertThat(bad.subList(0, 2))
                 .containsExactly(
-                        "sensors-42.ndjson.gz:3 column /data/speed is \"57\", not a number",
-                        "sensors-42.ndjson.gz:4 has no field 'at'",
-                        "sensors-42.ndjson.gz:5 is not a JSON object");
-        assertThat(bad.get(3)).startsWith("sensors-42.ndjson.gz:6 malformed JSON at column ");
-        assertThat(bad.get(4)).isEqualTo("sensors-42.ndjson.gz:7 field 'at' is not a single value");
-        assertThat(bad.get(5)).startsWith("sensors-42.ndjson.gz:8 malformed JSON at column ");
-        assertThat(report.badLines()).isEqualTo(Map.of("payload", 1L, "columns", 2L, "json", 3L));
+                        "sensors-42.ndjson.gz:4 time: /at has no value", "sensors-42.ndjson.gz:5 is not a JSON object");
+        assertThat(bad.get(2)).startsWith("sensors-42.ndjson.gz:6 malformed JSON at column ");
+        assertThat(bad.get(3)).isEqualTo("sensors-42.ndjson.gz:7 time: /at has no value");
+        assertThat(bad.get(4)).startsWith("sensors-42.ndjson.gz:8 malformed JSON at column ");
+        assertThat(report.badLines()).isEqualTo(Map.of("time", 2L, "json", 3L));
     }
 
     @Test
-    void shouldReadOtherEncodingsHeadersAndTemplates() throws Exception {
+    void shouldReadOtherEncodingsAndHeaders() throws Exception {
         Path file = directory.resolve("latin.csv");
         Files.writeString(file, "Köln\t1700000000\t5\n", Charset.forName("ISO-8859-1"));
         run(
                 config(
                         file,
                         """
-                {"entity": "{ort}", "topic": "t", "separator": "\\t", "encoding": "ISO-8859-1", "qos": 0,
-                 "header": ["ort", "at", "n"], "time": {"columns": ["at"], "format": "epoch-seconds"},
-                 "payload": {"template": "{{\\"{ort}\\": {n}}}"}}"""));
+                {"entity": "{/ort}", "to": "t", "time": "/at", "time-format": "epoch-seconds",
+                 "fields": {"ort": "/ort", "n": "/n"}, "qos": 0,
+                 "file": {"separator": "\\t", "encoding": "ISO-8859-1", "header": ["ort", "at", "n"]}}"""));
         Publication p = sink.sent.get(0).publication();
         assertThat(sink.sent.get(0).entity().value()).isEqualTo("Köln");
-        assertThat(text(p)).isEqualTo("{\"Köln\": 5}");
+        assertThat(text(p)).isEqualTo("{\"ort\":\"Köln\",\"n\":5}");
         assertThat(p.getQos()).isZero();
-        assertThat(p.getContentType()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"007", "1.50", "1e3", "-0", "0.0000001", "9007199254740993001"})
+    void shouldKeepAnIdAsItIsWritten(String id) throws Exception {
+        run(config(file("a.csv", "id,at", id + ",1700000000"), "{entity: '{/id}', to: '{payload.id}', time: /at}"));
+
+        assertThat(sink.sent.get(0).entity().value()).isEqualTo(id);
+        assertThat(sink.sent.get(0).publication().getTopic()).isEqualTo(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "payload.a, epoch-nanos, '1700000000123999999,', 2023-11-14T22:13:20.123Z",
+        "/a, yyyyMMddHHmmssSSS, '20240301080000001,', 2024-03-01T08:00:00.001Z",
+        "{/a} {/b}, yyyyMMdd HHmm, '20240301,0830', 2024-03-01T08:30:00Z",
+        "{/a} {/b}, dd.MM.yyyy H.mm, '01.03.2024 , 8.30', 2024-03-01T08:30:00Z"
+    })
+    void shouldReadTimesFromColumnsOfDigits(String time, String format, String row, Instant expected) throws Exception {
+        run(config(
+                file("a.csv", "a,b", row), "{entity: e, to: t, time: '%s', time-format: %s}".formatted(time, format)));
+
+        assertThat(sink.sent.get(0).publication().getEventTime()).isEqualTo(expected.toEpochMilli());
+    }
+
+    @Test
+    void shouldEvaluateExpressionsAccuracyAndWhen() throws Exception {
+        String mapping =
+                """
+                entity: 'van/{/id}'
+                to: vans
+                time: /at
+                location: {lon: /x, lat: /y, accuracy: payload.hdop * 5, when: payload.fix > 0}
+                fields: {kmh: payload.knots * 2}""";
+        Path file = file("a.csv", "id,at,x,y,hdop,fix,knots", "a,1,13,52,2,1,4", "a,2,999,0,2,0,", ",3,13,52,2,1,4");
+
+        ReplayReport report = run(config(file, mapping));
+
+        assertThat(sink.sent)
+                .extracting(sent -> sent.publication().getLocation(), sent -> text(sent.publication()))
+                .containsExactly(tuple(new LonLat(13.0, 52.0, 10f, true, null), "{\"kmh\":8}"), tuple(null, "{}"));
+        assertThat(report.warnings()).isEqualTo(Map.of("no_fix", 1L));
+        assertThat(bad).containsExactly("a.csv:4 entity: /id has no value");
+    }
+
+    @Test
+    void shouldPublishTheGoodItemsOfALineInTheOrderOfTheirTimes() throws Exception {
+        Path file = file("a.ndjson", "[{\"t\": 3}, {}, {\"t\": 1}, {\"t\": 1}]", "[{\"t\": 2}]");
+
+        run(config(file, "{each: payload, entity: e, to: t, time: item.t}"));
+
+        assertThat(sink.sent)
+                .extracting(sent -> text(sent.publication()))
+                .containsExactly("{\"t\":1}", "{\"t\":1}", "{\"t\":2}", "{\"t\":3}");
+        assertThat(sink.ids()).doesNotHaveDuplicates();
+        assertThat(bad).singleElement().asString().startsWith("a.ndjson:1 item 1: time: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "fields: {row: payload}"})
+    void shouldSendColumnsThatTheMappingDoesNotName(String fields) throws Exception {
+        run(config(file("a.csv", "at,speed,note", "1,2.50,"), "{entity: e, to: t, time: /at, " + fields + "}"));
+
+        assertThat(text(sink.sent.get(0).publication())).contains("{\"at\":1,\"speed\":2.50,\"note\":null}");
+    }
+
+    @Test
+    void shouldRefuseAFileThatLacksAColumnOfAnExpression() throws Exception {
+        ReplayConfig config = config(
+                file("a.csv", "at,speed", "1,2"), "{entity: e, to: t, time: /at, fields: {v: payload.sped * 2}}");
+
+        assertThatThrownBy(() -> run(config)).hasMessageContaining("has no column sped; its columns are at, speed");
     }
 
     @Test

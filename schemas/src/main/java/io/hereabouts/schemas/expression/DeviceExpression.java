@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A CEL expression in a mapping, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
  * {@code clientid}, {@code username}, {@code payload} (the decoded payload), {@code text} (the payload as a string),
- * {@code item} (an element of a list in the payload) and {@code kafka} (the key and the timestamp of a Kafka record).
+ * {@code item} (an element of a list in the payload), {@code event_time} (the time that the mapping has read) and
+ * {@code kafka} (the key and the timestamp of a Kafka record).
  * The language is that of a {@link ContentFilter}. Immutable and thread-safe.
  */
 public final class DeviceExpression {
@@ -30,6 +31,7 @@ public final class DeviceExpression {
             "payload", SimpleType.DYN,
             "text", SimpleType.STRING,
             "item", SimpleType.DYN,
+            "event_time", SimpleType.STRING,
             "kafka", SimpleType.DYN);
 
     private static final Language CONDITIONS = new Language("a message", VARIABLES, SimpleType.BOOL);
@@ -125,9 +127,9 @@ public final class DeviceExpression {
         return compiled.identifiers().stream().filter(VARIABLES::containsKey).collect(Collectors.toSet());
     }
 
-    /** Returns whether the expression reads the variable {@code item}. */
-    public boolean readsItem() {
-        return compiled.identifiers().contains("item");
+    /** Returns whether the expression reads {@code item} or {@code time}, which differ from item to item. */
+    public boolean dependsOnItem() {
+        return compiled.identifiers().contains("item") || compiled.identifiers().contains("time");
     }
 
     /** Returns the constant keys that the expression reads from {@code payload}. A test with {@code has} reads none. */

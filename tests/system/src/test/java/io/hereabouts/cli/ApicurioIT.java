@@ -68,8 +68,8 @@ class ApicurioIT {
 
     private static final String MAPPING =
             """
-            {"entity": "{/detector/id}", "topic": "avro/{/detector/id}",
-             "time": {"columns": ["at"], "format": "epoch-micros"}, "payload": {"columns": ["speed"]}}""";
+            {"entity": "{/detector/id}", "to": "avro/{/detector/id}", "time": "/at", "time-format": "epoch-micros",
+             "fields": {"speed": "/speed"}}""";
 
     @TempDir
     Path directory;

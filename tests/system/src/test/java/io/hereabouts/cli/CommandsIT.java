@@ -172,7 +172,7 @@ class CommandsIT {
     @Test
     @Order(41)
     void shouldBringARecordFromASourceToASinkThatHasReconnected() throws Exception {
-        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"own/kafka\"}");
+        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"to\": \"own/kafka\"}");
         Files.writeString(directory.resolve("records"), "d2={\"n\": 2}\nd1={\"n\": 1}\n");
         ExecutorService threads = Executors.newCachedThreadPool();
         try (FaultProxy proxy = FaultProxy.to("127.0.0.1", stack.mqttPort())) {
@@ -272,8 +272,8 @@ class CommandsIT {
         Files.writeString(
                 directory.resolve("mapping.json"),
                 """
-                {"entity": "{id}", "topic": "a/{id}", "time": {"columns": ["time"], "format": "iso", "zone": "UTC"},
-                 "payload": {"columns": ["speed"]}}
+                {"entity": "{/id}", "to": "a/{/id}", "time": "/time", "time-zone": "UTC",
+                 "fields": {"speed": "/speed"}}
                 """);
         CommandResult replayed = kafka("replay", csv.toString(), "--mapping", path("mapping.json"), "--json");
         assertThat(replayed.code()).as(replayed.err()).isZero();
@@ -282,7 +282,7 @@ class CommandsIT {
         assertThat(report.path("badLines").path("time").asInt()).isEqualTo(1);
         assertThat(report.path("firstEvent").asText()).isEqualTo("2024-03-01T09:00:00Z");
         assertThat(replayed.err())
-                .contains(csv + ":3: time 'yesterday'", "--rejects")
+                .contains(csv + ":3: time: /time is 'yesterday'", "--rejects")
                 .doesNotContain("warning");
 
         CommandResult received = subscriber.result.get();
@@ -303,7 +303,7 @@ class CommandsIT {
     void shouldWarnOfAReplayWhoseIdsTheWorldDoesNotKnow() throws Exception {
         Files.writeString(
                 directory.resolve("prefixed.json"),
-                Files.readString(directory.resolve("mapping.json")).replace("\"{id}\"", "\"sensor/{id}\""));
+                Files.readString(directory.resolve("mapping.json")).replace("\"{/id}\"", "\"sensor/{/id}\""));
 
         CommandResult replayed = kafka("replay", path("readings.csv"), "--mapping", path("prefixed.json"));
 
@@ -557,7 +557,7 @@ class CommandsIT {
         assertThat(CommandResult.of(pub, certified).code()).isZero();
         Files.writeString(
                 directory.resolve("own.json"),
-                Files.readString(directory.resolve("mapping.json")).replace("a/{id}", "own/{id}"));
+                Files.readString(directory.resolve("mapping.json")).replace("a/{/id}", "own/{/id}"));
         String[] replay = {
             "replay", path("readings.csv"), "--mapping", path("own.json"), "--from", "2024-03-01T10:00", "--mqtt"
         };

@@ -426,7 +426,7 @@ class ConnectIT {
     }
 
     private String mapping(String level) throws Exception {
-        return stack.file(level + ".json", "{\"entity\": \"{kafka.key}\", \"topic\": \"" + level + "/{kafka.key}\"}");
+        return stack.file(level + ".json", "{\"entity\": \"{kafka.key}\", \"to\": \"" + level + "/{kafka.key}\"}");
     }
 
     private List<String> values(String topic, int count) {

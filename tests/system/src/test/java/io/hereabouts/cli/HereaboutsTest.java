@@ -141,7 +141,7 @@ class HereaboutsTest {
         Path file = Files.writeString(directory.resolve("readings.csv"), rows);
 
         assertThat(run("replay", file.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("sensor/{sensor_id}", "nothing was published");
+        assertThat(err.toString()).contains("sensor/{/sensor_id}", "nothing was published");
     }
 
     @Test

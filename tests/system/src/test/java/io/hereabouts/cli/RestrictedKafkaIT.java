@@ -124,7 +124,7 @@ class RestrictedKafkaIT {
     @Test
     @Order(3)
     void shouldBringARecordFromASourceToASink() throws Exception {
-        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"topic\": \"own/kafka\"}");
+        Files.writeString(directory.resolve("keyed.json"), "{\"entity\": \"{kafka.key}\", \"to\": \"own/kafka\"}");
         Files.writeString(directory.resolve("records"), "d1={\"n\": 1}\n");
         ExecutorService threads = Executors.newCachedThreadPool();
         try {

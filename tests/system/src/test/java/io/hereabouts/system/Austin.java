@@ -2,11 +2,11 @@ package io.hereabouts.system;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayProgress;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -72,12 +72,12 @@ final class Austin {
         Path file = write(rows, directory);
         ObjectNode json = (ObjectNode)
                 JSON.readTree(Path.of("../../docs/examples/austin-buses.json").toFile());
-        Mapping mapping = Mapping.load(Files.writeString(
+        RowMapping mapping = RowMapping.load(Files.writeString(
                 directory.resolve("mapping.json"), json.put("qos", qos).toString()));
         return replay(file, mapping, kafka, topics);
     }
 
-    static CompletableFuture<Void> replay(Path file, Mapping mapping, KafkaConnection kafka, TopicCatalogue topics) {
+    static CompletableFuture<Void> replay(Path file, RowMapping mapping, KafkaConnection kafka, TopicCatalogue topics) {
         return Background.run(() -> {
             try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka, topics)) {
                 Replay.run(ReplayConfig.of(List.of(file), mapping), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);

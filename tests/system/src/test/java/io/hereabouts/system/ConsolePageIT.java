@@ -595,8 +595,8 @@ class ConsolePageIT {
         Path mapping = Files.writeString(
                 directory.resolve("day.json"),
                 """
-                {"entity": "truck/{id}", "topic": "trips/{id}", "location": {"lon": "lon", "lat": "lat"},
-                 "time": {"columns": ["time"], "format": "iso", "zone": "%s"}, "payload": {"columns": ["speed"]}}
+                {"entity": "truck/{/id}", "to": "trips/{/id}", "time": "/time", "time-zone": "%s",
+                 "location": {"lon": "/lon", "lat": "/lat"}, "fields": {"speed": "/speed"}}
                 """
                         .formatted(ZoneId.systemDefault()));
         int exitCode = Hereabouts.commandLine()

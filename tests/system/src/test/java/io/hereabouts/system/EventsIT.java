@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayProgress;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.field.FieldEdge;
@@ -53,8 +53,8 @@ class EventsIT {
 
     private static final String MAPPING =
             """
-            {"entity": "bus/7", "topic": "{topic}", "time": {"columns": ["at"], "format": "epoch-millis"},
-             "location": {"lon": "lon", "lat": "lat"}, "payload": {"template": "{at}"}}""";
+            {"entity": "bus/7", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
+             "location": {"lon": "/lon", "lat": "/lat"}, "fields": {"at": "/at"}}""";
 
     private FieldStack stack;
     private Path directory;
@@ -202,7 +202,7 @@ class EventsIT {
                 : MqttPublicationSink.open(MqttAddress.parse("127.0.0.1:" + stack.kafka.east.port()), 1_000, TIMEOUT)) {
             Path file =
                     Files.writeString(directory.resolve(way + ".csv"), "topic,at,lon,lat\n" + String.join("\n", rows));
-            ReplayConfig config = ReplayConfig.of(List.of(file), Mapping.parse(MAPPING));
+            ReplayConfig config = ReplayConfig.of(List.of(file), RowMapping.parse(MAPPING));
             Replay.run(config, sink, PaceClock.SYSTEM, progress);
         } catch (Exception e) {
             throw new CompletionException(e);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.Component;
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.Http;
 import java.nio.file.Files;
@@ -121,13 +121,12 @@ class HistoryFullDiskIT {
         Path mapping = Files.writeString(
                 directory.resolve("mapping.json"),
                 """
-                {"entity": "camera", "topic": "images",
-                 "time": {"columns": ["time"], "format": "iso", "zone": "UTC"},
-                 "payload": {"columns": ["n", "image"], "numbers": ["n"]}}
+                {"entity": "camera", "to": "images", "time": "/time", "time-zone": "UTC",
+                 "fields": {"n": "/n", "image": "/image"}}
                 """);
         Austin.replay(
                         Files.write(directory.resolve("images.csv"), lines),
-                        Mapping.load(mapping),
+                        RowMapping.load(mapping),
                         cluster.kafka,
                         cluster.topics)
                 .join();

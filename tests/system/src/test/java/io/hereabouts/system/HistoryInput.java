@@ -1,6 +1,6 @@
 package io.hereabouts.system;
 
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -122,12 +122,12 @@ record HistoryInput(List<PhysicalEntity> world, List<String[]> positions, List<S
         Path file = Files.write(
                 directory.resolve("readings.csv"),
                 Stream.concat(Stream.of(HEADER), readings.stream()).toList());
-        Mapping mapping = Mapping.load(Path.of("../../docs/examples/berlin-verkehrsdetektion.json"));
+        RowMapping mapping = RowMapping.load(Path.of("../../docs/examples/berlin-verkehrsdetektion.json"));
         Austin.replay(file, mapping, cluster.kafka, cluster.topics).join();
         Path buses = Austin.write(positions, directory);
         Austin.replay(
                         buses,
-                        Mapping.load(Path.of("../../docs/examples/austin-buses.json")),
+                        RowMapping.load(Path.of("../../docs/examples/austin-buses.json")),
                         cluster.kafka,
                         cluster.topics)
                 .join();

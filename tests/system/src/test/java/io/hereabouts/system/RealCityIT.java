@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.connectors.replay.EventWindow;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -126,7 +126,7 @@ class RealCityIT {
     private static ReplayReport replay(Path readings, EmbeddedStack stack) throws Exception {
         try (KafkaPublicationSink sink =
                 KafkaPublicationSink.open(stack.wiring().kafka(), stack.wiring().topics())) {
-            Mapping mapping = Mapping.load(MAPPING);
+            RowMapping mapping = RowMapping.load(MAPPING);
             return Replay.run(
                     ReplayConfig.of(List.of(readings), mapping)
                             .withWindow(EventWindow.ALL.from("2024-03-" + FIRST_DAY, mapping)),

@@ -9,13 +9,13 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayFailedException;
 import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.model.entity.EntityId;
@@ -61,8 +61,8 @@ class ReplayMqttIT {
     private static final int DETECTORS = 20;
     private static final String MAPPING =
             """
-            {"entity": "{id}", "topic": "{topic}", "time": {"columns": ["at"], "format": "epoch-millis"},
-             "payload": {"template": "{id} {at}"}}""";
+            {"entity": "{/id}", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
+             "fields": {"id": "/id", "at": "/at"}}""";
 
     private Path directory = Path.of("");
 
@@ -85,6 +85,8 @@ class ReplayMqttIT {
                         broker.prefix(),
                         "mqtt.port",
                         "0",
+                        "mqtt.max-packet",
+                        "500000",
                         "edge.strict-entities",
                         "true"),
                 Map.of());
@@ -180,8 +182,9 @@ class ReplayMqttIT {
 
     @Test
     void shouldFailAtOnceForAPublicationThatExceedsTheMaximumPacketSize() throws Exception {
-        Mapping mapping = Mapping.parse(MAPPING.replace("{id} {at}", "{at}" + "y".repeat(1_900_000)));
-        Path file = Files.writeString(directory.resolve("large.csv"), "id,topic,at\ndetector/1,large,1\n");
+        RowMapping mapping = RowMapping.parse(MAPPING.replace("\"at\": \"/at\"", "\"data\": \"/data\""));
+        Path file = Files.writeString(
+                directory.resolve("large.csv"), "id,topic,at,data\ndetector/1,large,1," + "y".repeat(600_000));
         try (MqttPublicationSink sink =
                 MqttPublicationSink.open(edge(stack.mqttPort()), Mqtt5Client.builder(), UserPropertyNames.DEFAULT)) {
             ReplayFailedException e = catchThrowableOfType(
@@ -196,7 +199,10 @@ class ReplayMqttIT {
     private ReplayReport replay(StringBuilder csv, PublicationSink sink) throws Exception {
         Path file = Files.writeString(directory.resolve("rows.csv"), "id,topic,at\n" + csv);
         return Replay.run(
-                ReplayConfig.of(List.of(file), Mapping.parse(MAPPING)), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
+                ReplayConfig.of(List.of(file), RowMapping.parse(MAPPING)),
+                sink,
+                PaceClock.SYSTEM,
+                ReplayProgress.SILENT);
     }
 
     private static MqttAddress edge(int port) {
@@ -223,7 +229,7 @@ class ReplayMqttIT {
         Map<String, List<String>> expected = new LinkedHashMap<>();
         IntStream.range(0, count)
                 .forEach(i -> expected.computeIfAbsent("detector/" + (i % DETECTORS + 1), e -> new ArrayList<>())
-                        .add("detector/" + (i % DETECTORS + 1) + " " + i));
+                        .add("{\"id\":\"detector/%d\",\"at\":%d}".formatted(i % DETECTORS + 1, i)));
         return expected;
     }
 
@@ -278,7 +284,7 @@ class ReplayMqttIT {
         Map<String, List<String>> byEntity() {
             Map<String, Set<String>> byEntity = new LinkedHashMap<>();
             for (String payload : payloads) {
-                byEntity.computeIfAbsent(payload.substring(0, payload.indexOf(' ')), e -> new LinkedHashSet<>())
+                byEntity.computeIfAbsent(payload.split("\"", -1)[3], e -> new LinkedHashSet<>())
                         .add(payload);
             }
             Map<String, List<String>> lists = new LinkedHashMap<>();

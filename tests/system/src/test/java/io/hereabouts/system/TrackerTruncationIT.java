@@ -8,7 +8,7 @@ import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.connectors.SourceConfig;
 import io.hereabouts.connectors.UserTopic;
-import io.hereabouts.connectors.replay.Mapping;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Measure;
@@ -162,7 +162,7 @@ class TrackerTruncationIT {
         metrics = new SimpleMeterRegistry();
         services.add(Tracker.launch(wiring.tracker(), new InMemoryWorld(ResolutionLimits.DEFAULT), metrics));
         services.add(Recorder.launch(wiring.recorder(), history, metrics));
-        Mapping mapping = Mapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"topic\": \"cargo\"}");
+        RowMapping mapping = RowMapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"to\": \"cargo\"}");
         services.add(new SourceConfig("test", new UserTopic(READINGS, false), mapping, null, 0, false, null)
                 .launch(wiring.settings(), metrics));
         return services;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayFailedException;
 import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
@@ -61,10 +61,10 @@ class KafkaReplayIT {
                     .append('\n');
         }
         Path file = Files.writeString(directory.resolve("made.csv"), csv);
-        Mapping mapping = Mapping.parse(
+        RowMapping mapping = RowMapping.parse(
                 """
-                {"entity": "{id}", "topic": "s/{id}", "time": {"columns": ["at"], "format": "epoch-millis"},
-                 "payload": {"template": "{v}"}}""");
+                {"entity": "{/id}", "to": "s/{/id}", "time": "/at", "time-format": "epoch-millis",
+                 "fields": {"v": "/v"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(file), mapping), 50);
             assertThat(report.acknowledged()).isEqualTo(5_000);
@@ -92,10 +92,10 @@ class KafkaReplayIT {
     @Test
     void shouldLocateARowWithoutPositionButNotARowWithoutFix() throws Exception {
         Path file = Files.writeString(directory.resolve("van.csv"), "at,x,y\n1,,\n2,0,0\n");
-        Mapping mapping = Mapping.parse(
+        RowMapping mapping = RowMapping.parse(
                 """
-                {"entity": "van", "topic": "s", "time": {"columns": ["at"], "format": "epoch-millis"},
-                 "location": {"lon": "x", "lat": "y"}, "payload": {"template": "{at}"}}""");
+                {"entity": "van", "to": "s", "time": "/at", "time-format": "epoch-millis",
+                 "location": {"lon": "/x", "lat": "/y"}, "fields": {"at": "/at"}}""");
         try (ReplayKafka kafka = new ReplayKafka();
                 TopicAdmin admin = new TopicAdmin(kafka.connection(), kafka.topics);
                 var producer =
@@ -204,14 +204,13 @@ class KafkaReplayIT {
     @Test
     void shouldFailWithCountsWhenKafkaDoesNotTakeAPublication() throws Exception {
         Path file = Files.writeString(
-                directory.resolve("big.csv"), "id,at,v\na,1,x\na,2," + "y".repeat(1_000_000) + "\na,3,x\n");
-        String triple = "{v}{v}{v}";
-        Mapping mapping = Mapping.parse(
+                directory.resolve("big.csv"), "id,at,v\na,1,x\na,2," + "y".repeat(100_000) + "\na,3,x\n");
+        RowMapping mapping = RowMapping.parse(
                 """
-                {"entity": "{id}", "topic": "s/{id}", "time": {"columns": ["at"], "format": "epoch-millis"},
-                 "payload": {"template": "%s"}}"""
-                        .formatted(triple));
+                {"entity": "{/id}", "to": "s/{/id}", "time": "/at", "time-format": "epoch-millis",
+                 "fields": {"v": "/v"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
+            kafka.createPublications(Map.of("max.message.bytes", "1000"));
             ReplayFailedException e = catchThrowableOfType(
                     ReplayFailedException.class, () -> kafka.replay(ReplayConfig.of(List.of(file), mapping), 1));
             assertThat(e)
@@ -235,10 +234,11 @@ class KafkaReplayIT {
                 TE002;27.10.2024;2;5
                 TE002;27.10.2024;3;6
                 """);
-        Mapping mapping = Mapping.parse(
+        RowMapping mapping = RowMapping.parse(
                 """
-                {"entity": "{mq_name}", "topic": "s/{mq_name}", "separator": ";", "payload": {"template": "{q}"},
-                 "time": {"columns": ["tag", "stunde"], "format": "dd.MM.yyyy H", "zone": "Europe/Berlin"}}""");
+                {"entity": "{/mq_name}", "to": "s/{/mq_name}", "time": "{/tag} {/stunde}",
+                 "time-format": "dd.MM.yyyy H", "time-zone": "Europe/Berlin", "fields": {"q": "/q"},
+                 "file": {"separator": ";"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(made), mapping), 100);
             assertThat(report.warnings()).isEqualTo(Map.of("overlap_earlier", 2L, "overlap_later", 1L));
@@ -251,12 +251,12 @@ class KafkaReplayIT {
             }
             assertThat(found)
                     .containsExactly(
-                            Map.entry("1", "2024-10-26T23:00:00Z"),
-                            Map.entry("2", "2024-10-27T00:00:00Z"),
-                            Map.entry("3", "2024-10-27T01:00:00Z"),
-                            Map.entry("4", "2024-10-27T02:00:00Z"),
-                            Map.entry("5", "2024-10-27T00:00:00Z"),
-                            Map.entry("6", "2024-10-27T02:00:00Z"));
+                            Map.entry("{\"q\":1}", "2024-10-26T23:00:00Z"),
+                            Map.entry("{\"q\":2}", "2024-10-27T00:00:00Z"),
+                            Map.entry("{\"q\":3}", "2024-10-27T01:00:00Z"),
+                            Map.entry("{\"q\":4}", "2024-10-27T02:00:00Z"),
+                            Map.entry("{\"q\":5}", "2024-10-27T00:00:00Z"),
+                            Map.entry("{\"q\":6}", "2024-10-27T02:00:00Z"));
         }
     }
 
@@ -274,15 +274,15 @@ class KafkaReplayIT {
                         "\"D\";01.03.2024 06:00;",
                         "E;01.03.2024 10"));
         Path rejects = directory.resolve("rejects.csv");
-        Mapping mapping = Mapping.parse(
+        RowMapping mapping = RowMapping.parse(
                 """
-                {"entity": "{id}", "topic": "s/{id}", "separator": ";", "decimal": ",",
-                 "time": {"columns": ["zeit"], "format": "dd.MM.yyyy HH:mm", "zone": "Europe/Berlin"},
-                 "payload": {"columns": ["wert"], "numbers": ["wert"]}}""");
+                {"entity": "{/id}", "to": "s/{/id}", "time": "/zeit", "time-format": "dd.MM.yyyy HH:mm",
+                 "time-zone": "Europe/Berlin", "fields": {"wert": "/wert"},
+                 "file": {"separator": ";", "decimal": ","}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report =
                     kafka.replay(ReplayConfig.of(List.of(messy), mapping).withRejects(rejects), 100);
-            assertThat(report.badLines()).isEqualTo(Map.of("time", 1L, "payload", 1L, "columns", 1L));
+            assertThat(report.badLines()).isEqualTo(Map.of("time", 1L, "columns", 1L));
             Map<String, String> found = new TreeMap<>();
             for (ConsumerRecord<byte[], byte[]> record : kafka.read()) {
                 found.put(
@@ -296,14 +296,14 @@ class KafkaReplayIT {
                     .containsExactly(
                             Map.entry("A", "{\"wert\":12.5}"),
                             Map.entry("B", "{\"wert\":-0.25}"),
-                            Map.entry("D", "{\"wert\":null}"));
+                            Map.entry("C", "{\"wert\":\"viel\"}"),
+                            Map.entry("D", "{}"));
         }
         String file = "\"" + messy + "\"";
         assertThat(Files.readAllLines(rejects))
                 .containsExactly(
                         "file,line,reason,detail,text",
-                        file + ",3,time,\"time 'def' of zeit is not dd.MM.yyyy HH:mm\",\"abc;def;ghi\"",
-                        file + ",5,payload,\"column wert is \"\"viel\"\", not a number\",\"C;01.03.2024 09:00;viel\"",
+                        file + ",3,time,\"time: /zeit is 'def', expected dd.MM.yyyy HH:mm\",\"abc;def;ghi\"",
                         file + ",7,columns,\"has 2 columns, expected 3\",\"E;01.03.2024 10\"");
     }
 }

@@ -3,10 +3,10 @@ package io.hereabouts.connectors.replay.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.connectors.replay.EventWindow;
-import io.hereabouts.connectors.replay.Mapping;
 import io.hereabouts.connectors.replay.Pace;
 import io.hereabouts.connectors.replay.ReplayConfig;
 import io.hereabouts.connectors.replay.ReplayReport;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.Speed;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.record.Framing;
@@ -47,7 +47,7 @@ class RealReadingsIT {
             expected.merge(line.substring(0, line.indexOf(';')), 1, Integer::sum);
         }
         int rows = expected.values().stream().mapToInt(Integer::intValue).sum();
-        Mapping mapping = Mapping.load(EXAMPLES.resolve("berlin-verkehrsdetektion.json"));
+        RowMapping mapping = RowMapping.load(EXAMPLES.resolve("berlin-verkehrsdetektion.json"));
 
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(data), mapping), 10_000);
@@ -97,7 +97,7 @@ class RealReadingsIT {
         assertThat(timesInFile).isNotEqualTo(timesInFile.stream().sorted().toList());
         assertThat(expected).hasSize(6);
 
-        Mapping mapping = Mapping.load(EXAMPLES.resolve("berlin-verkehrsdetektion.json"));
+        RowMapping mapping = RowMapping.load(EXAMPLES.resolve("berlin-verkehrsdetektion.json"));
         ReplayConfig config = ReplayConfig.of(List.of(data), mapping)
                 .withPace(Pace.MAX.withSpeed(Speed.parse("3600")))
                 .withWindow(EventWindow.ALL.from("2024-03-30T22:00", mapping).to("2024-03-31T05:00", mapping));
@@ -131,7 +131,7 @@ class RealReadingsIT {
     @Test
     void shouldReplayAnOctoberOfBerlinsCountersWithoutTwoRowsAtOneTime() throws Exception {
         Path data = realCity().resolve("sensors/berlin-zaehlt/bzm_telraam_2024_10.csv.gz");
-        Mapping mapping = Mapping.load(EXAMPLES.resolve("berlin-zaehlt.json"));
+        RowMapping mapping = RowMapping.load(EXAMPLES.resolve("berlin-zaehlt.json"));
         try (ReplayKafka kafka = new ReplayKafka()) {
             ReplayReport report = kafka.replay(ReplayConfig.of(List.of(data), mapping), 10_000);
             System.out.println("Berlin counts, October 2024: " + report);

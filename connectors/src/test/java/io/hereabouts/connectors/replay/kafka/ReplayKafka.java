@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -29,6 +31,14 @@ final class ReplayKafka implements AutoCloseable {
 
     KafkaConnection connection() {
         return new KafkaConnection(kafka.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
+    }
+
+    /** Creates the Kafka topic {@code publications} with other settings than a replay would give it. */
+    void createPublications(Map<String, String> settings) throws Exception {
+        try (Admin admin = Admin.create(connection().base("test"))) {
+            var topic = new NewTopic(topics.publications(), topics.partitions(), (short) 1).configs(settings);
+            admin.createTopics(List.of(topic)).all().get();
+        }
     }
 
     /** Creates any missing Kafka topics, and runs a replay into them. */

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.schemas.expression.DeviceExpression;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The state of applying a mapping to one input. The payload is decoded when it is first needed. Not thread-safe. */
@@ -23,6 +25,9 @@ final class Evaluation {
 
     /** The current element of {@code each}. */
     JsonNode item = MissingNode.getInstance();
+
+    /** The event time of the current item, in milliseconds since 1970. */
+    OptionalLong time = OptionalLong.empty();
 
     /** The bytes that each derived publication will get in addition, such as the user properties of the original. */
     final int addedBytes;
@@ -76,7 +81,7 @@ final class Evaluation {
 
     JsonNode evaluate(DeviceExpression expression) throws MissingValueException {
         try {
-            if (item.isMissingNode() || expression.readsItem()) {
+            if (item.isMissingNode() || expression.dependsOnItem()) {
                 return expression.evaluate(this::variable, budget);
             }
             JsonNode known = constants.get(expression);
@@ -96,6 +101,11 @@ final class Evaluation {
             case "payload" -> payload();
             case "item" -> item;
             case "text" -> text();
+            case "event_time" ->
+                time.isEmpty()
+                        ? MissingNode.getInstance()
+                        : TextNode.valueOf(
+                                Instant.ofEpochMilli(time.getAsLong()).toString());
             default -> input.variable(name);
         };
     }

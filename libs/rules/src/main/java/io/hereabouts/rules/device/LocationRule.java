@@ -44,17 +44,24 @@ record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue la
         if (when != null && !evaluation.evaluate(when).booleanValue()) {
             throw MissingValueException.rejection("'when' is false: " + when);
         }
-        double x = lon.number(evaluation);
-        double y = lat.number(evaluation);
-        if (!Location.isValid(x, y)) {
-            throw MissingValueException.rejection(
-                    "longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
+        Location position;
+        try {
+            position = degrees(lon.number(evaluation), lat.number(evaluation));
+        } catch (MissingValueException e) {
+            throw lon.isEmpty(evaluation) && lat.isEmpty(evaluation) ? e : e.asInvalid();
         }
-        var position = new Location(x, y);
         if (position.isNoFix()) {
             throw MissingValueException.rejection("the position is 0,0, which means that the device has no fix");
         }
         return position;
+    }
+
+    private static Location degrees(double x, double y) throws MissingValueException {
+        if (!Location.isValid(x, y)) {
+            throw MissingValueException.rejection(
+                    "longitude " + x + " and latitude " + y + " are not degrees of WGS 84");
+        }
+        return new Location(x, y);
     }
 
     private float metres(Evaluation evaluation, Map<String, String> missing) {

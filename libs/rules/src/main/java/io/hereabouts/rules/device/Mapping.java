@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Mapping {
 
     static final int MAX_ITEMS = 10_000;
-    static final int MAX_FIELDS = 128;
+    public static final int MAX_FIELDS = 128;
 
     /** The limit on the bytes of all derived publications of one input. */
     static final int MAX_TOTAL_BYTES = 8 << 20;
@@ -54,6 +54,7 @@ public final class Mapping {
     private final @Nullable TimeRule time;
     private final @Nullable Map<String, RuleValue> fields;
     private final Set<String> payloadKeys;
+    private final boolean readsOnlyPayloadKeys;
 
     /** Parses the keys. Problems are recorded in {@code written}; after a problem, the mapping must not be used. */
     Mapping(StrictObject written, Set<String> variables, List<String> wildcards) {
@@ -72,11 +73,15 @@ public final class Mapping {
         Optional<StrictObject> section = written.object("location");
         this.time = readTime(written, section, scope).orElse(null);
         this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
+        if (written.has("time")) {
+            scope.declare("event_time");
+        }
         this.fields = written.limitSize("fields", MAX_FIELDS)
                 .object("fields")
                 .map(names -> readFields(names, scope))
                 .orElse(null);
         this.payloadKeys = scope.payloadKeys();
+        this.readsOnlyPayloadKeys = fields != null && scope.readsOnlyPayloadKeys();
         Stream.of("format", "each", "fields")
                 .filter(key -> written.has(key) && !written.has("to"))
                 .findFirst()
@@ -119,6 +124,11 @@ public final class Mapping {
         return payloadKeys;
     }
 
+    /** Returns true if the other keys of a payload cannot affect the derived publications. */
+    public boolean readsOnlyPayloadKeys() {
+        return readsOnlyPayloadKeys;
+    }
+
     /** Returns whether the mapping has {@code to}. */
     boolean derives() {
         return to != null;
@@ -129,7 +139,7 @@ public final class Mapping {
     }
 
     /** Returns whether the mapping has {@code each}. */
-    boolean splits() {
+    public boolean splits() {
         return each != null;
     }
 
@@ -148,10 +158,12 @@ public final class Mapping {
         }
         ReportedLocation at = null;
         boolean isRejected = false;
+        boolean isInvalid = false;
         try {
             at = location == null ? null : location.locate(evaluation, missing);
         } catch (MissingValueException e) {
             isRejected = e.isRejection();
+            isInvalid = e.isInvalid();
             missing.put("location", e.reason());
         }
         OptionalLong millis = OptionalLong.empty();
@@ -160,7 +172,7 @@ public final class Mapping {
         } catch (MissingValueException e) {
             missing.put("time", e.reason());
         }
-        return new Metadata(id, at == null ? null : at.dated(millis), millis, isRejected, missing);
+        return new Metadata(id, at == null ? null : at.dated(millis), millis, isRejected, isInvalid, missing);
     }
 
     /** Makes the publications of one input. A bad item does not affect the others. */
@@ -236,6 +248,7 @@ public final class Mapping {
             problems.add(new Problem(index, "entity", metadata.missing().get("entity"), 1));
             return 0;
         }
+        evaluation.time = metadata.time();
         Map<String, String> missingFields = new LinkedHashMap<>(0);
         LimitedBytes payload = new LimitedBytes(MAX_PAYLOAD_BYTES - evaluation.addedBytes);
         try {
@@ -278,7 +291,7 @@ public final class Mapping {
         try {
             TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));
-            var metadata = new Metadata(id, null, OptionalLong.empty(), false, Map.of());
+            var metadata = new Metadata(id, null, OptionalLong.empty(), false, false, Map.of());
             return new Derivation(
                     List.of(new Derived(null, topic, ByteBuffer.allocate(0), metadata, Map.of())), List.of());
         } catch (MissingValueException | IllegalArgumentException e) {

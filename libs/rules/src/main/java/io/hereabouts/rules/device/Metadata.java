@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the event time, in milliseconds since 1970
  * @param hasRejectedPosition whether {@code when} is false, or the position is 0,0 or out of range; false if the
  *     message merely has no position
+ * @param hasInvalidPosition whether the position is out of range, is not numeric, or has only one coordinate
  * @param missing for each value that could not be read, the reason. The keys are {@code entity}, {@code location},
  *     {@code accuracy} and {@code time}, in this order.
  */
@@ -23,10 +24,11 @@ public record Metadata(
         @Nullable ReportedLocation location,
         OptionalLong time,
         boolean hasRejectedPosition,
+        boolean hasInvalidPosition,
         Map<String, String> missing) {
 
     /** The metadata of a message that no rule describes. */
-    public static final Metadata NONE = new Metadata(null, null, OptionalLong.empty(), false, Map.of());
+    public static final Metadata NONE = new Metadata(null, null, OptionalLong.empty(), false, false, Map.of());
 
     /**
      * Returns the entries of {@code missing} that are reported to users. A missing time is omitted if the location is

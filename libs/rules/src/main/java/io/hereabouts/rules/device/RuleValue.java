@@ -30,6 +30,15 @@ final class RuleValue {
         return value;
     }
 
+    /** Returns whether the value is absent, null or an empty string. */
+    boolean isEmpty(Evaluation evaluation) {
+        try {
+            return "".equals(json(evaluation).textValue());
+        } catch (MissingValueException e) {
+            return true;
+        }
+    }
+
     /** Extracts a finite number. Also accepts a number in a string, such as {@code " 13.4 "}. */
     double number(Evaluation evaluation) throws MissingValueException {
         JsonNode value = scalar(evaluation);

@@ -1,6 +1,8 @@
 package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.schemas.expression.DeviceExpression;
 import java.util.HashMap;
@@ -12,6 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Parses the values of one mapping, and checks that they use only the variables that its input has. Each method throws
@@ -22,6 +26,9 @@ final class Scope {
     /** The limit on the placeholders in a template, each of which can be an expression that runs for every item. */
     private static final int MAX_PLACEHOLDERS = 16;
 
+    private static final Pattern COLUMN = Pattern.compile("payload\\.(\\w+)");
+    private static final Pattern SPACES = Pattern.compile("\\s+");
+
     /** A template, or one of its placeholders. */
     interface Text {
         String of(Evaluation evaluation) throws MissingValueException;
@@ -30,6 +37,7 @@ final class Scope {
     private final Set<String> variables;
     private final List<String> wildcards;
     private final Set<String> payloadKeys = new HashSet<>();
+    private boolean readsOnlyPayloadKeys = true;
 
     /** @param wildcards the names of the wildcards in the topic pattern of a publish rule */
     Scope(Set<String> variables, List<String> wildcards) {
@@ -46,6 +54,11 @@ final class Scope {
         return Set.copyOf(payloadKeys);
     }
 
+    /** Returns false if an expression may also test for other keys, or use the payload as a whole. */
+    boolean readsOnlyPayloadKeys() {
+        return readsOnlyPayloadKeys;
+    }
+
     DeviceExpression condition(String source) {
         return checked(DeviceExpression.condition(source));
     }
@@ -53,6 +66,18 @@ final class Scope {
     /** Parses a JSON Pointer, or an expression that gives a string, a number or a timestamp. */
     RuleValue scalar(String source) {
         return parse(source, DeviceExpression::scalar);
+    }
+
+    /** Parses a {@link #scalar}, or a template such as <code>{/date} {/hour}</code> for a time in several values. */
+    RuleValue time(String source) {
+        if (!source.startsWith("{") || !source.endsWith("}")) {
+            return scalar(source);
+        }
+        Text parts = template(source, sample -> {});
+        return new RuleValue(
+                source,
+                evaluation ->
+                        TextNode.valueOf(SPACES.matcher(parts.of(evaluation)).replaceAll(" ")));
     }
 
     /** Parses a JSON Pointer, or an expression of any type. */
@@ -68,7 +93,16 @@ final class Scope {
         }
         try {
             DeviceExpression expression = checked(compiler.apply(source));
-            return new RuleValue(source, evaluation -> evaluation.evaluate(expression));
+            Matcher column = COLUMN.matcher(source);
+            if (!column.matches()) {
+                return new RuleValue(source, evaluation -> evaluation.evaluate(expression));
+            }
+            // CEL would round a number of a file to a double, which would turn the id 1.50 into 1.5.
+            String name = column.group(1);
+            return new RuleValue(source, evaluation -> {
+                JsonNode exact = evaluation.payload().path(name);
+                return exact.isBigDecimal() ? exact : evaluation.evaluate(expression);
+            });
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "expected a JSON Pointer such as /pos/lat, or a CEL expression such as payload.pos.lat: "
@@ -86,6 +120,10 @@ final class Scope {
             }
         }
         payloadKeys.addAll(expression.payloadKeys());
+        if (expression.variables().contains("payload")
+                && !COLUMN.matcher(expression.toString()).matches()) {
+            readsOnlyPayloadKeys = false;
+        }
         return expression;
     }
 

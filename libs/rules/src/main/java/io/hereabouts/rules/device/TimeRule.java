@@ -31,7 +31,7 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
         if (written.has("time-zone") && !format.hasLocalTimes()) {
             written.problem("time-zone", format + " needs none");
         }
-        return written.parsed("time", scope::scalar).map(value -> new TimeRule(value, format, zone));
+        return written.parsed("time", scope::time).map(value -> new TimeRule(value, format, zone));
     }
 
     /** Returns the time of a message about an entity, in milliseconds since 1970. */

@@ -69,7 +69,10 @@ class DerivationTest {
         assertThat(newest.topic().value()).isEqualTo("bikes/a");
         assertThat(newest.metadata().entity()).hasToString("bike/a");
         assertThat(newest.metadata().time()).hasValue(1_700_000_020_000L);
-        assertThat(newest.metadata().location().location().lon()).isEqualTo(13.5);
+        assertThat(Objects.requireNonNull(newest.metadata().location())
+                        .location()
+                        .lon())
+                .isEqualTo(13.5);
         assertThat(derivation.publications().get(0).missingFields()).containsOnlyKeys("range", "free");
         assertThat(derivation.problems()).map(Problem::index).containsExactly(1, 2);
     }
@@ -193,7 +196,10 @@ class DerivationTest {
 
         assertThat(match(keys, feed.build().toByteArray()).derive().publications())
                 .hasSize(5_000)
-                .allMatch(one -> one.metadata().location().location().lon() == 13.4);
+                .allMatch(one -> Objects.requireNonNull(one.metadata().location())
+                                .location()
+                                .lon()
+                        == 13.4);
     }
 
     @Test

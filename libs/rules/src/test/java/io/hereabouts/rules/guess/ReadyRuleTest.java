@@ -14,6 +14,7 @@ import io.hereabouts.testkit.docs.GeneratedSection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -101,8 +102,8 @@ class ReadyRuleTest {
                     msh/US/2/json/a/b | {'from':1,'type':'text','payload':{'text':'hi'}} |
                     """)
     void shouldReadTheOtherMessagesOfAFormat(String topic, String payload, String expected) {
-        DerivedReport derived =
-                rules.report(DeviceMessage.of(message(topic, payload))).derived();
+        DerivedReport derived = Objects.requireNonNull(
+                rules.report(DeviceMessage.of(message(topic, payload))).derived());
 
         assertThat(derived.problems()).isEmpty();
         assertThat(derived.publications())
@@ -125,7 +126,8 @@ class ReadyRuleTest {
         RuleGuess guess = offer(message("positions", sampleOn("traccar").payload()));
 
         assertThat(guess.rule()).containsEntry("topic", "positions").containsEntry("time", "/position/fixTime");
-        assertThat(guess.samples().get(0).preview().derived().publications())
+        assertThat(Objects.requireNonNull(guess.samples().get(0).preview().derived())
+                        .publications())
                 .extracting(DerivedReport.Publication::entity)
                 .containsExactly("vehicle/401");
     }

@@ -2,13 +2,11 @@ package io.hereabouts.connectors.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CsvRowTest {
+class CsvParserTest {
 
     @ParameterizedTest
     @CsvSource(
@@ -49,8 +47,6 @@ class CsvRowTest {
     }
 
     private static String json(String value, boolean decimalComma) {
-        return new CsvRow(Map.of("x", 0), List.of(value), decimalComma)
-                .json("x")
-                .toString();
+        return CsvParser.json(value, decimalComma).toString();
     }
 }

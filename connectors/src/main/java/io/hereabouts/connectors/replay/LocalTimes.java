@@ -1,0 +1,77 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.model.entity.EntityId;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the local times of one file to instants. Daylight saving time causes two special cases. A local time that is
+ * skipped in spring is shifted by the gap, so that 2:00 becomes 3:00. A local time that occurs twice in autumn is
+ * resolved by an {@link Overlap}. The memory grows with the number of entities that have rows in such an hour. Not
+ * thread-safe.
+ */
+final class LocalTimes {
+
+    /** The rule for a local time that occurs twice, because the clocks are set back. */
+    enum Overlap {
+        EARLIER,
+        LATER,
+        /**
+         * An entity's rows belong to the first pass through the hour while their local times increase, and then to the
+         * second pass. For example, in 2:00, 2:30, 2:00, 2:30 the last two rows are in the second pass.
+         */
+        ORDER
+    }
+
+    /**
+     * The event time of a row.
+     *
+     * @param millis milliseconds since 1970-01-01T00:00Z
+     * @param warning the adjustment that was made for daylight saving time; null if there was none
+     */
+    record EventTime(long millis, @Nullable RowWarning warning) {}
+
+    /** Identifies the rows of one entity within one repeated hour. */
+    private record Pass(@Nullable EntityId entity, ZoneOffsetTransition change) {}
+
+    private final Overlap overlap;
+    private final Map<Pass, LocalDateTime> last = new HashMap<>();
+    private final Set<Pass> second = new HashSet<>();
+
+    LocalTimes(Overlap overlap) {
+        this.overlap = overlap;
+    }
+
+    /** Converts the time of a row. Call it once for each row, in the order of the file. */
+    EventTime of(LocalDateTime local, ZoneId zone, @Nullable EntityId entity) {
+        ZoneOffsetTransition change = zone.getRules().getTransition(local);
+        if (change == null) {
+            return at(local, zone.getRules().getOffset(local), null);
+        }
+        if (change.isGap()) {
+            return at(local, change.getOffsetBefore(), RowWarning.GAP_SHIFTED);
+        }
+        return overlap == Overlap.LATER || (overlap == Overlap.ORDER && isSecond(new Pass(entity, change), local))
+                ? at(local, change.getOffsetAfter(), RowWarning.OVERLAP_LATER)
+                : at(local, change.getOffsetBefore(), RowWarning.OVERLAP_EARLIER);
+    }
+
+    private boolean isSecond(Pass pass, LocalDateTime local) {
+        LocalDateTime before = last.put(pass, local);
+        if (before != null && !local.isAfter(before)) {
+            second.add(pass);
+        }
+        return second.contains(pass);
+    }
+
+    private static EventTime at(LocalDateTime local, ZoneOffset offset, @Nullable RowWarning warning) {
+        return new EventTime(local.toInstant(offset).toEpochMilli(), warning);
+    }
+}

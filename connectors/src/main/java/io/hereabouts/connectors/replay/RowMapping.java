@@ -1,0 +1,131 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.model.text.TimeFormat;
+import io.hereabouts.rules.device.Mapping;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mapping of a replay or a source, as described in {@code docs/guides/replay.md}. It has the keys of a publish rule
+ * except {@code topic}, and also {@code qos} and {@code file}. Immutable.
+ *
+ * @param shared the keys that a publish rule has too
+ * @param zone the value of {@code time-zone}; null if the mapping has none
+ * @param isJson whether {@code format} is JSON
+ * @param keepsPayload whether the mapping has neither {@code each} nor {@code fields}
+ */
+public record RowMapping(
+        Mapping shared, FileOptions file, int qos, @Nullable ZoneId zone, boolean isJson, boolean keepsPayload) {
+
+    /** JSON may be indented with tabs, which YAML does not allow. */
+    private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
+
+    private static final String GPX_DEFAULTS =
+            """
+            {"entity": "{/file}/{/track}", "to": "tracks/{/file}/{/track}",
+             "time": "/time", "time-format": "iso", "time-zone": "UTC",
+             "location": {"lon": "/lon", "lat": "/lat"},
+             "fields": {"time": "event_time", "lat": "/lat", "lon": "/lon", "ele": "/ele"}}""";
+
+    /**
+     * Parses a mapping for files from YAML or JSON.
+     *
+     * @throws InvalidDocumentException with all problems that were found
+     */
+    public static RowMapping parse(String text) throws InvalidDocumentException {
+        return read(text, root -> {
+            FileOptions file = FileOptions.read(root);
+            if (file.format() == LineFormat.GPX) {
+                root.addDefaults(GPX_DEFAULTS);
+            }
+            if (!isJson(root)) {
+                root.problem("format", "is only for sources; the format of a file is file.format");
+            }
+            return of(root.require("time"), file, Set.of());
+        });
+    }
+
+    /**
+     * Parses a mapping for a {@link RecordMapper} from YAML or JSON. By default, the event time is the Kafka record's
+     * timestamp.
+     *
+     * @throws InvalidDocumentException with all problems that were found
+     */
+    public static RowMapping parseForRecords(String text) throws InvalidDocumentException {
+        return read(text, root -> {
+            FileOptions file = FileOptions.read(root);
+            if (!file.columns().columns().isEmpty()) {
+                root.problem("file.name", "is allowed only for files");
+            }
+            if (!root.has("time")) {
+                root.addDefaults("{\"time\": \"kafka.timestamp\", \"time-format\": \"epoch-millis\"}");
+            }
+            return of(root, file, Set.of("kafka"));
+        });
+    }
+
+    /** Returns the default mapping for GPX files, in which each track is an entity. */
+    public static RowMapping gpx() throws InvalidDocumentException {
+        return parse("file: {format: gpx}");
+    }
+
+    /** Reads a mapping for files from a file in UTF-8. */
+    public static RowMapping load(Path file) throws IOException, InvalidDocumentException {
+        return parse(Files.readString(file));
+    }
+
+    private static RowMapping read(String text, Function<StrictObject, RowMapping> reader)
+            throws InvalidDocumentException {
+        Function<StrictObject, @Nullable RowMapping> checked = root -> {
+            if (!hasOldSyntax(root)) {
+                return reader.apply(root);
+            }
+            root.problem(
+                    "to",
+                    "is missing, because this mapping has the syntax of version 3.0.0; convert it as"
+                            + " docs/guides/upgrading.md#mappings shows, or print a new one with"
+                            + " replay --guess-mapping");
+            return null;
+        };
+        String keys = "'entity' and 'to'";
+        return JSON.matcher(text).lookingAt()
+                ? StrictObject.readJson(text, keys, checked)
+                : StrictObject.readYaml(text, keys, checked);
+    }
+
+    private static boolean hasOldSyntax(StrictObject root) {
+        return !root.has("to") && (root.keys().contains("topic") || root.is("format", "gpx"));
+    }
+
+    private static boolean isJson(StrictObject root) {
+        return !root.has("format") || root.is("format", "json");
+    }
+
+    private static RowMapping of(StrictObject root, FileOptions file, Set<String> variables) {
+        var mapping = new RowMapping(
+                Mapping.read(root.require("entity"), variables),
+                file,
+                Integer.parseInt(root.oneOf("qos", "1", "0", "2")),
+                root.parsed("time-zone", TimeFormat::zone).orElse(null),
+                isJson(root),
+                !root.has("each") && !root.has("fields"));
+        root.refuseUnknownKeys();
+        return mapping;
+    }
+
+    /** Returns the columns that the mapping reads from each line, without those that come from the file's name. */
+    Set<String> columns() {
+        Set<String> columns = new TreeSet<>(shared.payloadKeys());
+        columns.removeAll(file.columns().columns());
+        return columns;
+    }
+}
