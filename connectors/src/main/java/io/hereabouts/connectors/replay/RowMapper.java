@@ -38,6 +38,7 @@ final class RowMapper {
      * @param json the decoded bytes; a missing node if the mapping is to decode them
      * @param kafka the variable {@code kafka}; a missing node for a line
      */
+    @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
     record Row(long number, byte[] bytes, JsonNode json, JsonNode kafka) {}
 
     /** The outcome of a row. Only a mapping with {@code each} gives several readings, or readings and a problem. */

@@ -112,6 +112,7 @@ public final class EdgeMetrics {
         register("wills", "outcome", "published dropped disconnected returned refused revoked");
         registry.counter("hereabouts.edge.duplicates");
         registry.counter("hereabouts.edge.stripped");
+        registry.counter("hereabouts.edge.devices.skipped");
     }
 
     private void refusals(String packet, String reasons) {

@@ -127,9 +127,9 @@ public final class DeviceExpression {
         return compiled.identifiers().stream().filter(VARIABLES::containsKey).collect(Collectors.toSet());
     }
 
-    /** Returns whether the expression reads {@code item} or {@code time}, which differ from item to item. */
+    /** Returns whether the expression reads {@code item} or {@code event_time}, which differ from item to item. */
     public boolean dependsOnItem() {
-        return compiled.identifiers().contains("item") || compiled.identifiers().contains("time");
+        return compiled.identifiers().contains("item") || compiled.identifiers().contains("event_time");
     }
 
     /** Returns the constant keys that the expression reads from {@code payload}. A test with {@code has} reads none. */

@@ -79,7 +79,7 @@ public final class Alarm {
      * of message, such as an acknowledgment, or if {@code raise} tests only the topic name.
      */
     boolean clearsFromAnyTopic(boolean isRaised) {
-        return isRaised && clear != null ? clearsFromAnyTopic : rule.raise().readsTopicAsValue();
+        return (isRaised && clear != null) ? clearsFromAnyTopic : rule.raise().readsTopicAsValue();
     }
 
     /**

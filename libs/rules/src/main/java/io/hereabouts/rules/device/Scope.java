@@ -1,7 +1,6 @@
 package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.schemas.expression.DeviceExpression;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -93,16 +91,7 @@ final class Scope {
         }
         try {
             DeviceExpression expression = checked(compiler.apply(source));
-            Matcher column = COLUMN.matcher(source);
-            if (!column.matches()) {
-                return new RuleValue(source, evaluation -> evaluation.evaluate(expression));
-            }
-            // CEL would round a number of a file to a double, which would turn the id 1.50 into 1.5.
-            String name = column.group(1);
-            return new RuleValue(source, evaluation -> {
-                JsonNode exact = evaluation.payload().path(name);
-                return exact.isBigDecimal() ? exact : evaluation.evaluate(expression);
-            });
+            return new RuleValue(source, evaluation -> evaluation.evaluate(expression));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "expected a JSON Pointer such as /pos/lat, or a CEL expression such as payload.pos.lat: "
