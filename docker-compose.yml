@@ -201,7 +201,7 @@ services:
   source:
     <<: *hereabouts
     profiles: ["source"]
-    command: ["source", "${SOURCE_URL:-}", "--topic=${SOURCE_TOPIC:-#}", "--id=${SOURCE_ID:-compose}", "--host=haproxy"]
+    command: ["source", "${SOURCE_URL:-}", "--topic=${SOURCE_TOPIC:-#}", "--id=${SOURCE_ID:-}", "--host=haproxy"]
     environment:
       HEREABOUTS_SOURCE_USERNAME: ${HEREABOUTS_SOURCE_USERNAME:-}
       HEREABOUTS_SOURCE_PASSWORD: ${HEREABOUTS_SOURCE_PASSWORD:-}

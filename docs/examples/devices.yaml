@@ -37,6 +37,7 @@ publish:
     time: /time
   # Sample: application/17/device/a84041000000b001/event/status {"time": "2024-03-01T10:15:00Z", "batteryLevel": 80}
   - {topic: 'application/+/device/{eui}/event/status', entity: 'lora/{eui}', time: /time}
+  # Check that the rules for up and status come first, as this rule matches them.
   # Sample: application/17/device/a84041000000b001/event/txack
   - {topic: 'application/+/device/+/event/+'}
   # Sample: application/17/device/a84041000000b001/command/down
@@ -127,6 +128,7 @@ publish:
     location: {lon: /VP/long, lat: /VP/lat}
     time: /VP/tst
     fields: {line: /VP/desi, speed: /VP/spd, heading: /VP/hdg, delay: /VP/dl}
+  # Check that the rule for vehicle positions comes first, as this rule matches them.
   # Sample: /hfp/v2/journey/ongoing/doo/bus/0018/00640/1057/1
   - {topic: '/hfp/v2/#'}
   # Sample: /hfp/v1/journey/ongoing/bus/0018/00640/1057/1 {"VP": {"tst": "2024-03-01T10:15:00Z", "lat": 49.4,
@@ -273,6 +275,7 @@ publish:
     time: /Time
     time-zone: '+01:00'
     fields: {power: /ENERGY/Power, energy: /ENERGY/Total, sensors: payload}
+  # Check that the rule for SENSOR comes first, as this rule matches it.
   # Sample: tele/plug/LWT Offline
   - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
   # Sample: stat/plug/POWER ON
@@ -313,8 +316,8 @@ publish:
 
   ## A position in a string
   # Inaccurate fixes are no locations.
-  # Sample: gps/7 {"pos": "49.4,8.6", "ts": "20240301101500", "acc": 5}
-  - topic: 'gps/{id}'
+  # Sample: pos/7 {"pos": "49.4,8.6", "ts": "20240301101500", "acc": 5}
+  - topic: 'pos/{id}'
     entity: 'van/{id}'
     location:
       when: payload.acc < 100

@@ -28,6 +28,12 @@ final class BatchPublisher implements AutoCloseable {
         PublicationSink open() throws SinkFailedException, InterruptedException;
     }
 
+    /** The memory at which publications are written before the batch ends, because one record can give thousands. */
+    private static final long MAX_UNWRITTEN_BYTES = 16L << 20;
+
+    /** The estimated memory of a publication, in addition to its payload. */
+    private static final int PUBLICATION_BYTES = 700;
+
     private final SourceRecords records;
     private final Opener opener;
     private final DeadLetterWriter deadLetters;
@@ -38,6 +44,7 @@ final class BatchPublisher implements AutoCloseable {
     private final List<ConsumerRecord<byte[], byte[]>> batch = new ArrayList<>();
     private final List<RecordMapper.Mapped> good = new ArrayList<>();
     private final List<Bad> bad = new ArrayList<>();
+    private long goodBytes;
     private int converted;
     private @Nullable PublicationSink publications;
 
@@ -75,6 +82,9 @@ final class BatchPublisher implements AutoCloseable {
     List<ConsumerRecord<byte[], byte[]>> flush(boolean isCatchingUp) throws InterruptedException {
         try {
             for (; converted < batch.size(); converted++) {
+                if (goodBytes >= MAX_UNWRITTEN_BYTES) {
+                    writePublications(isCatchingUp);
+                }
                 convert(batch.get(converted));
             }
             writePublications(isCatchingUp);
@@ -92,6 +102,9 @@ final class BatchPublisher implements AutoCloseable {
         SourceRecords.Outcome outcome = records.convert(record);
         if (outcome instanceof Good usable) {
             good.addAll(usable.mapped());
+            usable.mapped()
+                    .forEach(one -> goodBytes +=
+                            PUBLICATION_BYTES + one.publication().getPayload().remaining());
             Optional.ofNullable(usable.rest()).ifPresent(bad::add);
         } else if (outcome instanceof Bad deadLetter) {
             bad.add(deadLetter);
@@ -135,6 +148,7 @@ final class BatchPublisher implements AutoCloseable {
         withoutFix.increment(
                 (double) good.stream().filter(RecordMapper.Mapped::isNoFix).count());
         good.clear();
+        goodBytes = 0;
     }
 
     private void writeDeadLetters() throws ExecutionException, InterruptedException {

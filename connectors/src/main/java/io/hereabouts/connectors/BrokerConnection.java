@@ -49,6 +49,9 @@ record BrokerConnection(
      */
     private static final int RECEIVE_MAXIMUM = 65_534;
 
+    /** The broker discards larger messages, which no edge would accept, and which might not fit into the heap. */
+    private static final int MAX_PACKET_BYTES = 32 << 20;
+
     static BrokerConnection mqtt5(
             MqttSourceConfig config, BiConsumer<Mqtt5Publish, Runnable> receiver, MqttClientDisconnectedListener lost) {
         Mqtt5AsyncClient client = builder(config, lost)
@@ -66,6 +69,7 @@ record BrokerConnection(
                         .sessionExpiryInterval(SESSION_EXPIRY.toSeconds())
                         .restrictions()
                         .receiveMaximum(RECEIVE_MAXIMUM)
+                        .maximumPacketSize(MAX_PACKET_BYTES)
                         .applyRestrictions()
                         .keepAlive(config.keepAlive())
                         .send()

@@ -8,6 +8,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.DaemonThreads;
@@ -117,6 +118,11 @@ final class EdgeForwarder {
                 .getConnectionConfig()
                 .map(connection -> connection.getRestrictionsForClient().getSendMaximumPacketSize())
                 .orElse(Integer.MAX_VALUE);
+        if (message.getTopic().toString().equals("hereabouts/location")) {
+            refuse(message, "it would set the location of all devices behind the source");
+            acknowledge.run();
+            return;
+        }
         // The library would remove the user properties of such a message to make it fit.
         if (size > limit) {
             refuse(message, "it has about " + size + " bytes, and mqtt.max-packet is " + limit);
@@ -131,10 +137,11 @@ final class EdgeForwarder {
             return;
         }
         inFlight.incrementAndGet();
-        var unused = edge.publish(message.extend().qos(MqttQos.AT_LEAST_ONCE).build())
+        var unused = publish(message.extend().qos(MqttQos.AT_LEAST_ONCE).build(), edge)
                 .whenComplete((result, thrown) -> {
-                    Throwable error =
-                            result == null ? thrown : result.getError().orElse(null);
+                    Throwable error = result == null
+                            ? thrown.getCause()
+                            : result.getError().orElse(null);
                     if (settle(message, error, isAlone)) {
                         acknowledge.run();
                     } else {
@@ -144,6 +151,14 @@ final class EdgeForwarder {
                     inFlight.decrementAndGet();
                     window.release(cost);
                 });
+    }
+
+    /** Drops RETAIN if the edge's retained memory is full, because that does not pass, and would stop the whole feed. */
+    private static CompletableFuture<Mqtt5PublishResult> publish(Mqtt5Publish message, Mqtt5AsyncClient edge) {
+        return edge.publish(message)
+                .exceptionallyCompose(failure -> MqttFailures.of(failure).contains("edge.retained-bytes")
+                        ? edge.publish(message.extend().retain(false).build())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static int packetSize(Mqtt5Publish message) {
@@ -175,10 +190,14 @@ final class EdgeForwarder {
                 && INVALID_PUBLISH.contains(answer.getMqttMessage().getReasonCode())) {
             refuse(message, MqttFailures.of(answer));
         } else {
-            toSendAlone.addAndGet(isAlone ? 0 : 1);
+            if (!isAlone) {
+                toSendAlone.incrementAndGet();
+            }
             return false;
         }
-        toSendAlone.updateAndGet(count -> isAlone ? Math.max(0, count - 1) : count);
+        if (isAlone) {
+            toSendAlone.updateAndGet(count -> Math.max(0, count - 1));
+        }
         return true;
     }
 

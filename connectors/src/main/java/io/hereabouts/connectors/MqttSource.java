@@ -80,7 +80,7 @@ final class MqttSource implements Connector {
     private void run() {
         try {
             while (!end.isDone()) {
-                String reason = copyUntilInterrupted();
+                String reason = copyUntilFailure();
                 if (hasStarted && !end.isDone() && !reason.equals(problem)) {
                     LOG.warn("The source is interrupted: {}; retrying", reason);
                 }
@@ -96,7 +96,7 @@ final class MqttSource implements Connector {
     }
 
     /** Opens both connections, copies messages until something fails, closes the connections and returns the reason. */
-    private String copyUntilInterrupted() throws InterruptedException {
+    private String copyUntilFailure() throws InterruptedException {
         CompletableFuture<String> interruption = new CompletableFuture<>();
         Mqtt5AsyncClient edge = Mqtt5Client.builder()
                 .identifier(config.clientId())
@@ -106,13 +106,18 @@ final class MqttSource implements Connector {
                 .buildAsync();
         BiConsumer<Mqtt5Publish, Runnable> receiver =
                 (message, acknowledge) -> forwarder.forward(message, acknowledge, edge, interruption);
-        MqttClientDisconnectedListener lost = context -> interruption.complete(brokerFailure(context.getCause()));
+        MqttClientDisconnectedListener lost = context -> brokerLost(context.getCause(), interruption);
         BrokerConnection broker = isMqtt311
                 ? BrokerConnection.mqtt311(config, receiver, lost)
                 : BrokerConnection.mqtt5(config, receiver, lost);
         try {
             await(edge.connectWith().keepAlive(config.keepAlive()).send());
             boolean isResumed = await(broker.connect().get());
+            if (isSubscribed && !isResumed) {
+                LOG.warn("Session {} at {} was lost; messages may be missing", config.clientId(), config.brokerName());
+                sessionsLost.increment();
+                isSubscribed = false;
+            }
             // This round trip changes nothing. It fails if the last step has taken over the connection to the edge.
             CompletableFuture<?> roundTrip =
                     edge.unsubscribeWith().topicFilter("source").send().exceptionally(e -> null);
@@ -140,26 +145,23 @@ final class MqttSource implements Connector {
     }
 
     /**
-     * Subscribes unless the session is known to have the subscription, because a broker of MQTT 3.1.1 answers each
-     * SUBSCRIBE with all retained messages. The session of an earlier process may lack the subscription. Returns
-     * whether the session has it.
+     * Subscribes, and returns whether the session has the subscription. With MQTT 3.1.1, a known subscription is not
+     * repeated, because the broker would answer with all retained messages.
      */
     private boolean subscribe(BrokerConnection broker, boolean isResumed, CompletableFuture<String> interruption)
             throws ExecutionException, InterruptedException, TimeoutException {
-        if (isSubscribed && !isResumed) {
-            LOG.warn("Session {} at {} was lost; messages may be missing", config.clientId(), config.brokerName());
-            sessionsLost.increment();
-            isSubscribed = false;
+        if (!(isSubscribed && isMqtt311)
+                && !awaitUnless(interruption, broker.subscribe().get())) {
+            return false;
         }
-        isSubscribed =
-                isSubscribed || awaitUnless(interruption, broker.subscribe().get());
-        if (isSubscribed && !hasStarted) {
+        isSubscribed = true;
+        if (!hasStarted) {
             summary = (isResumed ? "resumed session " : "new session ") + config.clientId() + " from "
                     + config.brokerName() + (isMqtt311 ? " with MQTT 3.1.1" : " with MQTT 5");
             hasStarted = true;
             problem = null;
         }
-        return isSubscribed;
+        return true;
     }
 
     private void reportWhenStable(CompletableFuture<String> interruption)
@@ -175,13 +177,10 @@ final class MqttSource implements Connector {
     }
 
     private void edgeLost(Throwable cause, CompletableFuture<String> interruption) {
-        if (!interruption.isDone()
-                && cause instanceof Mqtt5DisconnectException e
-                && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER) {
+        if (!interruption.isDone() && isTakeover(cause)) {
             end.complete(
                     hasStarted
-                            ? "Another source has taken over session " + config.clientId()
-                                    + "; give each source an --id of its own"
+                            ? takenOver()
                             : "Refusing to copy a system into itself: " + config.brokerName() + " and "
                                     + config.edgeName() + " are the same system; give the URL of another broker");
         }
@@ -189,8 +188,24 @@ final class MqttSource implements Connector {
                 + (hasStarted ? MqttFailures.of(cause) : MqttFailures.ofConnect(cause, config.edge(), "-h")));
     }
 
+    private void brokerLost(Throwable cause, CompletableFuture<String> interruption) {
+        if (hasStarted && !interruption.isDone() && isTakeover(cause)) {
+            end.complete(takenOver());
+        }
+        interruption.complete(brokerFailure(cause));
+    }
+
+    private static boolean isTakeover(Throwable cause) {
+        return cause instanceof Mqtt5DisconnectException e
+                && e.getMqttMessage().getReasonCode() == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER;
+    }
+
+    private String takenOver() {
+        return "Another source has taken over session " + config.clientId() + "; give each source an --id of its own";
+    }
+
     private String brokerFailure(Throwable cause) {
-        return "no subscription at " + config.brokerName() + ": " + MqttFailures.of(cause);
+        return "cannot read from " + config.brokerName() + ": " + MqttFailures.of(cause);
     }
 
     /** Returns whether a broker or an edge has refused a CONNECT or a SUBSCRIBE for a reason that is not temporary. */

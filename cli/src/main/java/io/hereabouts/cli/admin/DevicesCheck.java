@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class DevicesCheck {
 
     private static final String NAME = "devices";
-    private static final int MAX_SHOWN = 5;
+    private static final int MAX_SHOWN = 20;
 
     private DevicesCheck() {}
 

@@ -117,7 +117,7 @@ final class BrokerOptions {
         if (scheme.startsWith("ws")) {
             client = client.webSocketConfig(MqttWebSocketConfig.builder()
                     .serverPath(url.getPath().isEmpty() ? "mqtt" : url.getPath().substring(1))
-                    .queryString(Objects.toString(url.getQuery(), ""))
+                    .queryString(Objects.toString(url.getRawQuery(), ""))
                     .build());
         }
         return client.build().getConfig();

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParseResult;
 @Command(
         name = "source",
         description = {
-            "Publishes the messages of another MQTT broker, or the records of your Kafka topic.",
+            "Copies messages from another MQTT broker or from your Kafka topic.",
             "With a URL, the source keeps a persistent session at that broker, and publishes each message at least once"
                     + " through the edge that -h, -p, -u and -P describe. See docs/guides/brokers.md.",
             "With --from, the source is a consumer group that begins with the oldest record, and publishes each JSON"

@@ -26,14 +26,14 @@ class DevicesCheckTest {
 
     @Test
     void shouldPrintAFewRulesThatCanBePastedWhateverTheMessagesContain() throws Exception {
-        String hint = DevicesCheck.describe(RuleGuess.of(Stream.of("a", "b", "c", "d", "e", "f")
+        String hint = DevicesCheck.describe(RuleGuess.of(Stream.of("abcdefghijklmnopqrstu".split("", 21))
                 .map(topic -> message(topic, "{\"id\": \"x\\u2028  - {topic: '#'}\\u202e\"}"))
                 .toList()));
 
         String pasted = "publish:" + hint.substring(hint.indexOf('\n'));
 
         assertThat(RuleSet.parse(pasted, DescriptorLimits.DEFAULT).devices().publish())
-                .hasSize(5);
+                .hasSize(20);
         assertThat(hint).doesNotContain("\u202e").endsWith("The console lists 1 more rule.");
     }
 

@@ -91,7 +91,7 @@ public record RowMapping(
             }
             root.problem(
                     "to",
-                    "is missing, because this mapping has the syntax of version 3.0.0; convert it as"
+                    "is missing; if this mapping has the syntax of version 3.0.0, convert it as"
                             + " docs/guides/upgrading.md#mappings shows, or print a new one with"
                             + " replay --guess-mapping");
             return null;

@@ -19,7 +19,7 @@ class DevicesCommandTest {
 
     @Test
     void shouldPrintEveryValueThatARuleReads() {
-        CommandResult result = tryWith(READY, "gps/7", "{\"pos\": \"52.5,13.4\", \"ts\": 1700000000, \"acc\": 12}");
+        CommandResult result = tryWith(READY, "pos/7", "{\"pos\": \"52.5,13.4\", \"ts\": 1700000000, \"acc\": 12}");
 
         assertThat(result.code()).isZero();
         assertThat(result.out().lines())
@@ -40,13 +40,13 @@ class DevicesCommandTest {
         assertThat(result.out())
                 .containsSubsequence(
                         "derived   30, besides the unchanged message; the first 20 follow",
-                        "left out  item 30, to: item.bike_id failed",
+                        "left out  item 30, to: item.bike_id has no value",
                         "topic     readings/bike/b (item 19)",
                         "entity    bike/b",
                         "location  POINT (1 2)",
                         "payload   {\"reserved\":true}",
                         "missing   time: /last_updated has no value",
-                        "missing   field range: item.current_range_meters failed")
+                        "missing   field range: item.current_range_meters has no value")
                 .doesNotContain("(item 20)");
     }
 
@@ -57,7 +57,7 @@ class DevicesCommandTest {
 
         CommandResult result = tryWith(READY, "senml-cbor/7", "--payload-file", file.toString());
 
-        assertThat(result.code()).isZero();
+        assertThat(result.code()).as("the pack has no time").isEqualTo(1);
         assertThat(result.out()).contains("\"temperature\":20");
         assertThat(tryWith(READY, "t", "{}", "--payload-file", file.toString()).code())
                 .isEqualTo(2);
@@ -66,7 +66,7 @@ class DevicesCommandTest {
     @Test
     void shouldPrintWhatTheGuideShows() throws IOException {
         CommandResult result =
-                tryWith(READY, "gps/7", "{\"pos\": \"48.1,11.5\", \"ts\": \"20240301101500\", \"acc\": 3000}");
+                tryWith(READY, "pos/7", "{\"pos\": \"48.1,11.5\", \"ts\": \"20240301101500\", \"acc\": 3000}");
 
         assertThat(result.code()).isEqualTo(1);
         assertThat(Files.readString(Path.of("../../docs/guides/devices.md"))).contains("```\n" + result.out() + "```");

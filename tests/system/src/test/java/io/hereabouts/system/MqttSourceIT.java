@@ -241,7 +241,7 @@ class MqttSourceIT {
     }
 
     @Test
-    void shouldRetryAMessageThatTheEdgeRefusesTemporarily() throws Exception {
+    void shouldGoOnWithoutRetainIfTheEdgesRetainedMemoryIsFull() throws Exception {
         EmbeddedStack stack = cluster.startStack(List.of(), "edge.retained-bytes=1000000");
         MqttTestClient subscriber = subscriber(stack, "a/#");
         subscriber.blocking().publish(retained("filler", "x".repeat(600_000)));
@@ -250,17 +250,13 @@ class MqttSourceIT {
         ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort()));
 
         device.blocking().publish(retained("a/1", "y".repeat(600_000)));
-        awaitReadiness(source, 503);
-        device.publish("a/1", AT_LEAST_ONCE, "later");
-        double refusals = cluster.count("hereabouts.edge.refused", "reason", "retained_full");
-        await().atMost(TIMEOUT)
-                .until(() -> cluster.count("hereabouts.edge.refused", "reason", "retained_full") > refusals + 1);
-        assertThat(http(source).get("/health/ready").body()).contains("edge.retained-bytes");
-        subscriber.blocking().publish(retained("filler", ""));
+        device.publish("a/2", AT_LEAST_ONCE, "later");
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(subscriber.payloads()).map(String::length).containsExactly(600_000, 5));
+                        assertThat(subscriber.payloads()).map(String::length).containsExactlyInAnyOrder(600_000, 5));
+        assertThat(cluster.count("hereabouts.edge.refused", "reason", "retained_full"))
+                .isEqualTo(1);
         awaitReadiness(source, 200);
     }
 

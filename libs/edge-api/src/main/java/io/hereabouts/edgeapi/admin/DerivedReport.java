@@ -34,6 +34,13 @@ public record DerivedReport(int count, List<Publication> publications, int leftO
             String payload,
             List<String> missing) {}
 
+    /** Returns whether no item lacks a value. Absent fields do not count, because many are optional. */
+    boolean isComplete() {
+        return leftOut == 0
+                && publications.stream()
+                        .allMatch(one -> one.missing().stream().allMatch(reason -> reason.startsWith("field ")));
+    }
+
     /** Formats the report with one line for each value, and an empty line before each publication. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();

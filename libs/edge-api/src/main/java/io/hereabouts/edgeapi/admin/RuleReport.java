@@ -30,9 +30,9 @@ public record RuleReport(
         missing = Map.copyOf(missing);
     }
 
-    /** Returns whether a rule matches, finds all values of the message itself, and leaves out no item. */
+    /** Returns whether a rule matches, finds all its values, and leaves out no item. */
     public boolean succeeded() {
-        return rule != null && missing.isEmpty() && (derived == null || derived.leftOut() == 0);
+        return rule != null && missing.isEmpty() && (derived == null || derived.isComplete());
     }
 
     /** Formats the report with one line for each value. */

@@ -88,13 +88,20 @@ record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRu
                         .findFirst());
     }
 
+    /** Returns the position in the file of the rule with a topic pattern, or a higher number if there is none. */
+    static int positionOf(String pattern) {
+        return (int) ALL.stream()
+                .takeWhile(ready -> !ready.pattern().equals(pattern))
+                .count();
+    }
+
     String pattern() {
         return String.valueOf(keys.get("topic"));
     }
 
     /**
      * Returns whether the rule finds its entity and its location in a message. A rule with {@code to} must derive a
-     * publication with a location or a field.
+     * publication with a location or a field, or match the topic name of a payload that was too large to keep.
      */
     boolean reads(Example example) {
         return reads(rule, example);
@@ -106,10 +113,12 @@ record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRu
             return false;
         }
         if (match.derives()) {
-            return !example.message().truncated()
-                    && match.deriveFirst(TRIED_ITEMS).publications().stream()
-                            .anyMatch(one -> one.metadata().location() != null
-                                    || !one.payload().equals(NO_FIELDS));
+            if (example.message().truncated()) {
+                return variant.equals(rule);
+            }
+            return match.deriveFirst(TRIED_ITEMS).publications().stream()
+                    .anyMatch(one ->
+                            one.metadata().location() != null || !one.payload().equals(NO_FIELDS));
         }
         Metadata read = match.metadata();
         return !read.missing().containsKey("entity") && !read.missing().containsKey("location");

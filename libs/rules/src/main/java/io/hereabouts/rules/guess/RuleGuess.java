@@ -86,7 +86,8 @@ public record RuleGuess(
         return PatternGuess.group(examples).entrySet().stream()
                 .limit(MAX_GUESSES)
                 .map(group -> guess(group.getKey(), group.getValue()))
-                .sorted(Comparator.comparing((RuleGuess guess) -> !guess.rule().containsKey("location"))
+                .sorted(Comparator.comparing((RuleGuess guess) -> ReadyRule.positionOf(guess.topic()))
+                        .thenComparing(guess -> !guess.rule().containsKey("location"))
                         .thenComparing(guess -> !guess.rule().containsKey("entity"))
                         .thenComparing(RuleGuess::topic))
                 .toList();
@@ -119,6 +120,12 @@ public record RuleGuess(
                 .map(found -> found.ready().keysFor(pattern, example))
                 .orElseGet(() -> rule(pattern, example, examples, located.map(Located::position), doubts));
         recognized.ifPresent(found -> doubts.addAll(found.ready().doubts()));
+        if (rule.containsKey("to") && example.message().truncated()) {
+            doubts.add("The payload was too large to keep, so only the topic name suggests this rule.");
+        }
+        if (rule.containsKey("to")) {
+            doubts.add("With a security file, check that the publisher also has a grant for " + rule.get("to") + ".");
+        }
         if (!rule.containsKey("entity")) {
             doubts.add("These messages seem to be commands or metadata, so the rule leaves them without an entity.");
         } else if (pattern.startsWith("{") || pattern.startsWith("+")) {

@@ -181,7 +181,7 @@ class DeviceRulesTest {
         {"pos": "148.1,11.5", "acc": 5} | longitude 11.5 and latitude 148.1 are not degrees of WGS 84
         """)
     void shouldKeepTheEntityAndSayWhyThereIsNoLocation(String payload, String reason) throws Exception {
-        RuleReport report = example("gps/7", payload);
+        RuleReport report = example("pos/7", payload);
 
         assertThat(report.entity()).isEqualTo("van/7");
         assertThat(report.location()).isNull();

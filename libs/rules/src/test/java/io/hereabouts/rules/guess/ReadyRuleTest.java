@@ -133,13 +133,26 @@ class ReadyRuleTest {
     }
 
     @Test
-    void shouldNotOfferARuleForATruncatedPayload() {
-        SampleMessage whole = sampleOn("nmea/ferry1");
+    void shouldOfferARuleForATruncatedPayloadOnlyOnItsOwnTopicName() {
+        String start = "{\"data\": {\"bikes\": [";
 
-        RuleGuess guess = offer(new SampleMessage(whole.topic(), "c", "", NOW, whole.payload(), false, true));
+        RuleGuess known = offer(new SampleMessage("gbfs/town/free_bike_status", "c", "", NOW, start, false, true));
+        RuleGuess other = offer(new SampleMessage("feeds/bikes", "c", "", NOW, start, false, true));
 
-        assertThat(guess.rule()).doesNotContainKey("to");
-        assertThat(guess.doubts()).anyMatch(doubt -> doubt.contains("devices.yaml"));
+        assertThat(known.rule()).containsKey("each");
+        assertThat(other.rule()).doesNotContainKey("to");
+        assertThat(other.doubts()).anyMatch(doubt -> doubt.contains("devices.yaml"));
+    }
+
+    @Test
+    void shouldOfferAnExceptionBeforeTheRuleThatWouldHideIt() {
+        List<Unrecognized> messages = Stream.of("zigbee2mqtt/hall/lamp", "zigbee2mqtt/bridge/state")
+                .map(topic -> new Unrecognized(message(topic, "{'state':'ON'}"), 1, null))
+                .toList();
+
+        assertThat(RuleGuess.of(messages))
+                .map(RuleGuess::topic)
+                .containsExactly("zigbee2mqtt/bridge/#", "zigbee2mqtt/{name...}");
     }
 
     @Test
@@ -149,7 +162,7 @@ class ReadyRuleTest {
         RuleGuess guess = offer(will, sampleOn("owntracks/ann/pixel"));
 
         assertThat(guess.rule()).containsKey("to");
-        assertThat(guess.doubts()).singleElement().asString().startsWith("Check \"entity\": if a user has several");
+        assertThat(guess.doubts()).first().asString().startsWith("Check \"entity\": if a user has several");
     }
 
     @Test
