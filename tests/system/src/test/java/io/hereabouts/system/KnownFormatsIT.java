@@ -191,7 +191,7 @@ class KnownFormatsIT {
                     "#rules-list",
                     "This rule has left out 1 item",
                     "item 1 of a message on " + topic,
-                    "item.bike_id failed");
+                    "item.bike_id has no value");
         }
         assertThat(doctor()).containsPattern("WARNING +publish .* has left out 1 item");
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "app")).subscribe("readings/#", MqttQos.AT_LEAST_ONCE);
