@@ -1,5 +1,7 @@
 package io.hereabouts.model.neighborhood;
 
+import java.util.function.UnaryOperator;
+import io.hereabouts.model.entity.EntityId;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,6 +57,30 @@ public record NeighborhoodDescriptor(List<Stage> stages, List<Integer> select) {
      */
     public boolean takesAnyEntity() {
         return movingStage().filter(stage -> stage.categories().isEmpty()).isPresent();
+    }
+
+    /**
+     * Returns the canonical descriptor in which a placeholder, such as <code>{id}</code>, is replaced in the entity ids
+     * of all references. The value can change nothing but these ids.
+     *
+     * @throws IllegalArgumentException if a resulting id is invalid
+     */
+    public NeighborhoodDescriptor replaceInReferences(UnaryOperator<String> replace) {
+        List<Stage> replaced = stages.stream()
+                .map(stage -> new Stage(
+                        stage.references().stream()
+                                .map(reference -> reference instanceof Reference.ToEntity entity
+                                        ? new Reference.ToEntity(EntityId.of(replace.apply(entity.id().value())))
+                                        : reference)
+                                .toList(),
+                        stage.from(),
+                        stage.categories(),
+                        stage.filter(),
+                        stage.where(),
+                        stage.match(),
+                        stage.moving()))
+                .toList();
+        return canonical(replaced, select);
     }
 
     /** Returns whether a {@link #canonicalText} has a moving stage, without parsing the text. */
