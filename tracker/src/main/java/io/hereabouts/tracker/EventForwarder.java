@@ -116,7 +116,7 @@ final class EventForwarder implements TopicFollower.Task {
             Publication event =
                     Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class);
             // The other records are meant only for the recorder.
-            if (TrackerTopics.isEvent(event.getTopic())) {
+            if (TrackerTopics.isPublished(event.getTopic())) {
                 to.send(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), event);
             }
         } catch (UndecodableException | IllegalArgumentException e) {

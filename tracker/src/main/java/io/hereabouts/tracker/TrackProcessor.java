@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -244,6 +245,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {
         TrackedEntity stored = store.get(report.entity());
+        if (report.clearsResult()
+                && (stored == null || (stored.getFix() == null && stored.getPayloads().stream().allMatch(payload -> payload.getTopic().equals(report.topic()))))) {
+            store.delete(report.entity(), stored);
+            return Outcome.FORGOTTEN;
+        }
         if (report.isWill()) {
             return stored == null || stored.getLastHeard() == EntityTrack.NOT_HEARD
                     ? Outcome.SKIPPED
@@ -295,12 +301,14 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         boolean writes = isListed && hasIntervalPassed(writtenAt, now);
         if (writes) {
             track.recordOpenVisits();
+            track.updateContributions(clock.latest().before(timersUntil()));
         }
         TrackedEntity state = track.toRecord(owner, writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null) && !store.put(entity, withoutGaps(state), stored == null)) {
             return false;
         }
         writeEvents(entity, track.events());
+        track.contributionRecords().forEach((key, value) -> forward(TrackerTopology.CONTRIBUTIONS, key, value));
         if (writes) {
             Headers headers = new RecordHeaders();
             UserHeader.write(headers, owner.equals(EntityQuota.NO_OWNER) ? null : owner);
@@ -344,6 +352,10 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             GeofenceVisits visits = GeofenceVisits.live(entity, context().currentSystemTimeMs(), new ArrayList<>());
             last.getTracks().forEach(track -> visits.exitInHistory(track, last.getFix()));
             writeEvents(entity, visits.events());
+        }
+        if (last != null) {
+            Contributions.keysOf(entity, last.getContributions())
+                    .forEach(key -> forward(TrackerTopology.CONTRIBUTIONS, key, null));
         }
         timers.remove(entity);
         unwritten.remove(entity);
@@ -457,6 +469,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
         track.fireTimers(processed);
+        track.updateContributions(clock.latest().before(timersUntil()));
         if (track.hasChanged() || !stored.getWritten()) {
             return save(entity, stored.getOwner(), stored, track);
         }

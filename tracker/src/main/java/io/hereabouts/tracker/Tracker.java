@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.tracker.aggregate.Aggregator;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesFollower;
@@ -58,6 +59,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final PositionFeed positions;
     private final RuleResolver resolver;
     private final StreamsSupervisor streams;
+    private final Aggregator aggregator;
     private final TopicFollower forwarder;
     private final Webhooks webhooks;
     private final String process = ManagementFactory.getRuntimeMXBean().getName();
@@ -103,6 +105,12 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     world,
                     registry));
             this.streams = started.add(new StreamsSupervisor(config, generations, groups, resolver::rules, metrics));
+            this.aggregator = started.add(new Aggregator(
+                    config.kafka(),
+                    config.topics(),
+                    config.names(),
+                    TrackerTopology.settings(config, config.topics()),
+                    () -> resolver.rules().aggregates()));
             metrics.gauge("full", () -> full.isPresent() ? 1 : 0);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
             started.close();
@@ -116,6 +124,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             resolved.await();
             updateWebhooks();
             streams.reconcile();
+            aggregator.reconcile();
             streams.quota().ifPresent(this::review);
             TimeUnit.MILLISECONDS.sleep(INTERVAL.toMillis());
         });
@@ -237,7 +246,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         if (resolved.getCount() > 0) {
             return List.of("is resolving the geofences of its collections");
         }
-        return Stream.<HealthCheck>of(streams, forwarder, stored, positions, webhooks)
+        return Stream.<HealthCheck>of(streams, aggregator, forwarder, stored, positions, webhooks)
                 .flatMap(part -> part.notReady().stream())
                 .toList();
     }

@@ -1,5 +1,8 @@
 package io.hereabouts.tracker;
 
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import io.hereabouts.tracker.aggregate.ContributionKeys;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.store.SharedRocksDbMemory;
@@ -33,6 +36,7 @@ final class TrackerTopology {
     static final String STORE = TopicCatalogue.TRACKER_STORE;
     static final String EVENTS = "events";
     static final String STATE = "state";
+    static final String CONTRIBUTIONS = "contributions";
     static final String DEAD_LETTERS = "dead-letters";
 
     private static final String PUBLICATIONS = "publications";
@@ -47,6 +51,9 @@ final class TrackerTopology {
             (topic, key, value, partitions) -> Keys.isForgetPrefix(key)
                     ? Optional.of(IntStream.range(0, partitions).boxed().collect(Collectors.toSet()))
                     : Optional.empty();
+
+    private static final StreamPartitioner<byte[], byte[]> BY_PLACE = (topic, key, value, partitions) ->
+            Optional.of(Set.of(ContributionKeys.partitionOf(new String(key, StandardCharsets.UTF_8), partitions)));
 
     private TrackerTopology() {}
 
@@ -65,6 +72,7 @@ final class TrackerTopology {
                 .addStateStore(CommitHook.builder(), TRACK)
                 .addSink(EVENTS, topics.events(), out, out, EVENT_PARTITIONS, TRACK)
                 .addSink(STATE, topics.state(), out, out, TRACK)
+                .addSink(CONTRIBUTIONS, topics.contributions(), out, out, BY_PLACE, TRACK)
                 .addSink(DEAD_LETTERS, topics.deadLetters(), out, out, TRACK);
     }
 

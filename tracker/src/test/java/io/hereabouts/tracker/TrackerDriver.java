@@ -391,6 +391,11 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
         return states;
     }
 
+    /** Returns the records of the Kafka topic {@code contributions} since the previous call. */
+    public List<TestRecord<String, byte[]>> contributions() {
+        return read(TOPICS.contributions());
+    }
+
     public List<String> deadLetterReasons() {
         return read(TOPICS.deadLetters()).stream()
                 .map(record -> new String(record.headers().lastHeader("reason").value(), UTF_8))

@@ -1,5 +1,7 @@
 package io.hereabouts.console.rules;
 
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.world.Membership;
 import io.hereabouts.rules.RuleNeighborhood;
 import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.world.ResolutionLimits;
@@ -53,13 +55,17 @@ record RuleCosts(WorldModel world, ResolutionLimits limits, LongSupplier nanos) 
                 .sorted(Comparator.comparing(each -> !unchanged.contains(each)))
                 .toList()) {
             try {
-                int size = world.resolve(rule.descriptor()).selected().size();
+                List<EntityId> selected = world.resolve(rule.descriptor()).selected();
+                int size = rule.members() == null
+                        ? selected.size()
+                        : Membership.estimate(world, selected, rule.members(), free);
                 if (size > free) {
                     throw UnresolvableException.tooManyTogether(size, free);
                 }
                 free -= size;
             } catch (UnresolvableException e) {
-                if (isCostly(e.reason()) && !unchanged.contains(rule)) {
+                // A rule with an unusable reference is accepted, because the world model may get that entity later.
+                if (e.isCostly() && !unchanged.contains(rule)) {
                     return tooCostly(rule, String.valueOf(e.getMessage()));
                 }
             }
@@ -71,13 +77,6 @@ record RuleCosts(WorldModel world, ResolutionLimits limits, LongSupplier nanos) 
             }
         }
         return Optional.empty();
-    }
-
-    /** A rule with an unusable reference is accepted, because the world model may get that entity later. */
-    private static boolean isCostly(UnresolvableException.Reason reason) {
-        return reason == UnresolvableException.Reason.TOO_MANY_ENTITIES
-                || reason == UnresolvableException.Reason.TOO_SLOW
-                || reason == UnresolvableException.Reason.TOO_COMPLEX;
     }
 
     private long deadline() {

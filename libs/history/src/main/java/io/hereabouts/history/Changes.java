@@ -70,7 +70,8 @@ final class Changes {
                 return erasure(record, source.isEvents());
             }
             if (source.isEvents()) {
-                return event(record);
+                // The results of aggregates are recorded from the publications, if a rule selects them.
+                return TrackerTopics.isAggregate(topic) ? null : event(record);
             }
             List<HistoryRule> matching = new ArrayList<>(1);
             boolean isWanted = false;

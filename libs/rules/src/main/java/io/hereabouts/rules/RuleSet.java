@@ -1,5 +1,7 @@
 package io.hereabouts.rules;
 
+import java.util.HashSet;
+import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.event.AlarmRule;
@@ -28,12 +30,13 @@ public record RuleSet(
         DeviceRules devices,
         List<CollectionRule> collections,
         List<SilenceRule> silenceRules,
+        List<AggregateRule> aggregates,
         List<AlarmRule> alarms,
         List<WebhookRule> webhooks,
         List<HistoryRule> history) {
     /** The rules of a system that has never been given any. */
     public static final RuleSet NONE =
-            new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of(), List.of());
+            new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
     private static final int MAX_EVENT_RULES = 100;
@@ -48,14 +51,21 @@ public record RuleSet(
         DescriptorParser parser = new DescriptorParser(limits);
         return StrictObject.readYaml(yaml, "keys such as 'publish' or 'collections'", document -> {
             Set<String> collections = document.objectsByName("collections").keySet();
+            String digest = Sha256.shortHex(document.json());
+            List<CollectionRule> valid =
+                    named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser));
+            Set<String> fixed = new HashSet<>(collections);
+            valid.stream().filter(CollectionRule::isMoving).forEach(rule -> fixed.remove(rule.name()));
             RuleSet rules = new RuleSet(
-                    Sha256.shortHex(document.json()),
+                    digest,
                     DeviceRules.read(document, limits),
-                    named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser)),
+                    valid,
                     named(document, "silence", (name, entry) -> SilenceRule.read(name, entry, parser)),
+                    named(document, "aggregates", (name, entry) -> AggregateRule.read(name, entry, parser, fixed)),
                     named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
                     named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read),
                     named(document.limitSize("history", HistoryRule.MAX_RULES), "history", HistoryRule::read));
+            AggregateRule.checkTotalCost(rules.aggregates, document);
             AlarmRule.checkTotalCost(rules.alarms, document);
             HistoryRule.checkOverlaps(rules.history, document);
             document.refuseUnknownKeys();
@@ -72,6 +82,10 @@ public record RuleSet(
         for (SilenceRule rule : silenceRules) {
             Optional.ofNullable(rule.entities())
                     .ifPresent(entities -> all.add(new RuleNeighborhood("silence", rule.name(), entities)));
+        }
+        for (AggregateRule rule : aggregates) {
+            Optional.ofNullable(rule.places())
+                    .ifPresent(places -> all.add(new RuleNeighborhood("aggregates", rule.name(), places, rule.members())));
         }
         new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
                 .ifPresent(

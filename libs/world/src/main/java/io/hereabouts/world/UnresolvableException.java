@@ -71,6 +71,10 @@ public final class UnresolvableException extends Exception {
     }
 
     /** Returns the exception for a rule's neighborhood that is larger than what the other rules leave to it. */
+    static UnresolvableException exceeds(Reason reason, String problem) {
+        return new UnresolvableException(reason, "$", problem);
+    }
+
     public static UnresolvableException tooManyTogether(int entities, int free) {
         return new UnresolvableException(
                 Reason.TOO_MANY_ENTITIES,
@@ -113,5 +117,10 @@ public final class UnresolvableException extends Exception {
      */
     public String path() {
         return path;
+    }
+
+    /** Returns whether the descriptor has exceeded a limit on size, time or complexity. */
+    public boolean isCostly() {
+        return reason() == Reason.TOO_MANY_ENTITIES || reason() == Reason.TOO_SLOW || reason() == Reason.TOO_COMPLEX;
     }
 }

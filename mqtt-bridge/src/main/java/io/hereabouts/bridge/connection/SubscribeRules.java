@@ -168,13 +168,13 @@ final class SubscribeRules {
         boolean shared = !subscribed.share().isNone();
         boolean status = SystemTopics.isStatus(filter.value()) && !shared;
         boolean membersOnly = client.isFieldEdge() && filter.equals(SystemTopics.ACCESS);
-        boolean events = TrackerTopics.mayMatchEvents(filter.value());
+        boolean events = TrackerTopics.mayMatchPublished(filter.value());
         if (filter.value().startsWith(SystemTopics.ROOT) && !status && !events && !membersOnly) {
             return new Refuse(
                     "reserved_topic",
                     ReasonCode.TOPIC_FILTER_INVALID,
                     subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below "
-                            + TrackerTopics.EVENTS + " and, without $share, " + SystemTopics.STATUS);
+                            + TrackerTopics.EVENTS + ", " + TrackerTopics.AGGREGATES + " and, without $share, " + SystemTopics.STATUS);
         }
         // A missing grant is ignored for a subscription to status topics, because these topics need no grant.
         if (constraint instanceof ConstraintParser.Invalid invalid

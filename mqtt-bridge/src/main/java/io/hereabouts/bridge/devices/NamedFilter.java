@@ -47,7 +47,7 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
         if (levels.length == 1 || levels[1].isEmpty()) {
             throw new IllegalArgumentException("expected a topic filter, as in " + prefix + "/#");
         }
-        if ((levels[1].startsWith("$") && !TrackerTopics.mayMatchEvents(levels[1]))
+        if ((levels[1].startsWith("$") && !TrackerTopics.mayMatchPublished(levels[1]))
                 || levels[1].startsWith(TopicName.NAMED)) {
             throw new IllegalArgumentException(
                     "the topic filter can never match, because no client may publish to " + levels[1]);

@@ -232,8 +232,8 @@ public final class Security {
             if (acl.hasSubscribeGrantOn(wanted.topicFilter(), /* geofence= */ false)) {
                 return Optional.of(describe(wanted.constraint(), selection.neighborhood() != null));
             }
-            String hint = TrackerTopics.mayMatchEvents(wanted.topicFilter().value())
-                    ? " (a grant of '#' does not include events)"
+            String hint = TrackerTopics.mayMatchPublished(wanted.topicFilter().value())
+                    ? " (a grant of '#' does not include events and aggregates)"
                     : "";
             return Optional.of(": no grant covers the whole topic filter" + hint);
         }

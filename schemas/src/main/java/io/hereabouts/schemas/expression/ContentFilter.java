@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.expression;
 
+import java.util.function.Supplier;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.cel.common.types.SimpleType;
@@ -106,6 +107,11 @@ public final class ContentFilter {
         return compiled.identifiers().contains(Variables.PROPERTIES);
     }
 
+    /** Returns how often an evaluation may read the message. */
+    public long passes() {
+        return compiled.passes();
+    }
+
     public boolean readsUserProperties() {
         return compiled.identifiers().contains(Variables.USER_PROPERTIES);
     }
@@ -136,7 +142,7 @@ public final class ContentFilter {
      */
     public static final class Input {
 
-        private final Variables variables;
+        final Variables variables;
         private final Map<ContentFilter, Verdict> verdicts = new HashMap<>(2);
 
         /**
@@ -151,7 +157,12 @@ public final class ContentFilter {
 
         /** Creates the input for a payload of the latest state, with the properties of its entity. */
         public Input(String topic, String entity, Map<String, String> properties, ByteBuffer payload) {
-            this.variables = new Variables(topic, entity, List.of(), payload, () -> properties);
+            this(topic, entity, () -> properties, payload);
+        }
+
+        /** Creates the input for a payload of the latest state. The properties are read only if they are needed. */
+        public Input(String topic, String entity, Supplier<Map<String, String>> properties, ByteBuffer payload) {
+            this.variables = new Variables(topic, entity, List.of(), payload, properties);
         }
 
         /**

@@ -177,6 +177,11 @@ public record TopicCatalogue(
         return prefix + "events";
     }
 
+    /** Returns the name of the Kafka topic through which trackers regroup the values of members by their places. */
+    public String contributions() {
+        return prefix + "contributions";
+    }
+
     /** Returns the name of the Kafka topic that stores the last versions of the document of rules. */
     public String rules() {
         return prefix + "rules";
@@ -243,6 +248,11 @@ public record TopicCatalogue(
      */
     public String trackerGroup() {
         return prefix + "tracker" + generation.suffix();
+    }
+
+    /** Returns the consumer group that computes aggregates, which is also its Kafka Streams application id. */
+    public String aggregatorGroup() {
+        return prefix + "tracker-aggregates";
     }
 
     /** Returns the consumer group that forwards {@link #events} to {@link #publications}. */
@@ -332,6 +342,15 @@ public record TopicCatalogue(
                                 TopicConfig.SEGMENT_MS_CONFIG,
                                 "3600000"))),
                 new TopicSpec(events(), entityPartitions, delete(Map.of())),
+                new TopicSpec(
+                        contributions(),
+                        entityPartitions,
+                        // A tracker reads its partitions into memory when it starts.
+                        compact(Map.of(
+                                TopicConfig.SEGMENT_BYTES_CONFIG,
+                                "67108864",
+                                TopicConfig.SEGMENT_MS_CONFIG,
+                                "3600000"))),
                 new TopicSpec(webhookTests(), 1, delete(Map.of())),
                 new TopicSpec(edges(), 1, compact(Map.of())),
                 // Kafka compacts only closed segments, and each starting process reads this whole topic.

@@ -34,17 +34,34 @@ public final class TrackerTopics {
      */
     public static final String DOCTOR = "hereabouts-doctor/";
 
+    /** The prefix of the topic name of each result of an aggregate, as in {@code $hereabouts/aggregates/flow/road/7}. */
+    public static final String AGGREGATES = "$hereabouts/aggregates/";
+
     private TrackerTopics() {}
+
+    public static boolean isAggregate(String topic) {
+        return topic.startsWith(AGGREGATES);
+    }
+
+    /** Returns whether a topic name or a topic filter begins with {@link #EVENTS} or {@link #AGGREGATES}. */
+    public static boolean isPublished(String topic) {
+        return isEvent(topic) || isAggregate(topic);
+    }
+
+    /** Percent-encodes the wildcards in an id, which MQTT forbids in a topic name, and the percent sign itself. */
+    public static String escape(String id) {
+        return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
+    }
 
     public static boolean isEvent(String topic) {
         return topic.startsWith(EVENTS);
     }
 
     /**
-     * Returns whether a valid topic filter may match the tracker's events. That is the case if it begins with
-     * {@link #EVENTS}, or has a wildcard in place of the level {@code events}, as {@code $hereabouts/#} does.
+     * Returns whether a valid topic filter may match the tracker's events or aggregates. That is the case if it
+     * begins with one of their prefixes, or has a wildcard in its second level, as {@code $hereabouts/#} does.
      */
-    public static boolean mayMatchEvents(String topicFilter) {
-        return isEvent(topicFilter) || topicFilter.equals("$hereabouts/#") || topicFilter.startsWith("$hereabouts/+/");
+    public static boolean mayMatchPublished(String topicFilter) {
+        return isPublished(topicFilter) || topicFilter.equals("$hereabouts/#") || topicFilter.startsWith("$hereabouts/+/");
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.record;
 
+import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.Delivery;
@@ -94,6 +95,7 @@ public final class SchemaIds {
     public static final int EDGE_LEASE = BASE + 35;
     public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 37;
+    public static final int CONTRIBUTION = BASE + 55;
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
 
@@ -129,6 +131,7 @@ public final class SchemaIds {
             Map.entry(ENTITY_STATE, EntityState.getClassSchema()),
             Map.entry(TRACKED_ENTITY, TrackedEntity.getClassSchema()),
             Map.entry(UPTIME_CHECKPOINT, UptimeCheckpoint.getClassSchema()),
+            Map.entry(CONTRIBUTION, Contribution.getClassSchema()),
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 

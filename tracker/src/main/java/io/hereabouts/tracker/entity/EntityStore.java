@@ -63,8 +63,8 @@ public final class EntityStore implements AutoCloseable {
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the decoded entities of all stores that share the quota
-     * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with the state
-     *     whose visits must be ended in the history, if there is one
+     * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with its last
+     *     state, if that is known. The state has no fix if the entity's history is erased.
      */
     public EntityStore(
             KeyValueStore<String, byte[]> store,
@@ -171,7 +171,18 @@ public final class EntityStore implements AutoCloseable {
         if (deleted != null) {
             count(ownerOf(deleted), entity, -1);
         }
-        onDelete.accept(entity, last);
+        onDelete.accept(entity, (last != null || deleted == null) ? last : withoutFix(deleted));
+    }
+
+    /** Decodes a state whose contributions must be removed, although its visits must not be ended in the history. */
+    private static @Nullable TrackedEntity withoutFix(byte[] state) {
+        try {
+            return TrackedEntity.newBuilder(Framing.decode(state, TrackedEntity.class))
+                    .setFix(null)
+                    .build();
+        } catch (UndecodableException e) {
+            return null;
+        }
     }
 
     private static String ownerOf(byte[] state) {

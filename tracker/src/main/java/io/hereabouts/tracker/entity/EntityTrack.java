@@ -1,5 +1,8 @@
 package io.hereabouts.tracker.entity;
 
+import java.util.Map;
+import io.hereabouts.schemas.avro.LiveTopic;
+import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Location;
@@ -57,6 +60,8 @@ public final class EntityTrack {
     private final ReplayedTrips replayed;
     private final SilenceTimers silence;
     private final EntityAlarms alarms;
+    private final Contributions contributions;
+    private boolean areContributionsCurrent;
     private long lastHeard;
     private boolean changed;
 
@@ -81,6 +86,11 @@ public final class EntityTrack {
         List<AlarmTrack> alarmTracks = stored == null ? List.of() : stored.getAlarmTracks();
         Whereabouts where = new Whereabouts(entity, rules, world, live, late, replayed);
         this.alarms = new EntityAlarms(alarmTracks, resolved.alarms(), where, now, events);
+        this.contributions = new Contributions(
+                entity,
+                stored == null ? List.of() : stored.getContributions(),
+                resolved.aggregates(),
+                new AsMember(entity));
         if (stored != null) {
             lastHeard = stored.getLastHeard();
             payloads.addAll(stored.getPayloads());
@@ -128,8 +138,16 @@ public final class EntityTrack {
             return Outcome.DUPLICATE;
         }
 
-        // 4. The payload becomes part of the latest state.
-        if (report.isLive() || !silence.isEntityLive()) {
+        // 4. The payload becomes part of the latest state. A result of an aggregate replaces the last one, whatever its
+        // time, and its place counts as live only while the result does.
+        if (report.isResult()) {
+            payloads.removeIf(stored -> stored.getTopic().equals(report.topic()));
+            silence.forget(report.topic());
+        }
+        if (report.clearsResult()) {
+            return Outcome.APPLIED;
+        }
+        if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
             storePayload(report);
         }
@@ -287,7 +305,59 @@ public final class EntityTrack {
      */
     public long nextDue(Uptime uptime) {
         long ofVisits = Math.min(Math.min(live.nextDue(uptime), live.nextStale(uptime)), late.nextDue(uptime));
-        return Math.min(ofVisits, Math.min(silence.nextDue(uptime), alarms.nextDue(uptime)));
+        long ofRules = Math.min(silence.nextDue(uptime), alarms.nextDue(uptime));
+        return Math.min(Math.min(ofVisits, ofRules), contributions.nextDue(uptime));
+    }
+
+    /** Computes what the entity contributes to aggregates. Call it after all other changes to this working copy. */
+    public void updateContributions(Uptime processed) {
+        if (!areContributionsCurrent) {
+            contributions.update(processed);
+            areContributionsCurrent = true;
+        }
+    }
+
+    /** Returns the records for the Kafka topic {@code contributions}, by key. A null value is a tombstone. */
+    public Map<String, byte @Nullable []> contributionRecords() {
+        return contributions.records();
+    }
+
+    /** The latest state, as aggregates read it. */
+    private final class AsMember implements Contributions.Member {
+        private final String entity;
+
+        AsMember(String entity) {
+            this.entity = entity;
+        }
+
+        @Override
+        public List<Contributions.Latest> payloads() {
+            return payloads.stream().map(this::withArrival).toList();
+        }
+
+        private Contributions.Latest withArrival(StatePayload payload) {
+            for (LiveTopic topic : silence.liveTopics()) {
+                if (topic.getTopic().equals(payload.getTopic())) {
+                    return new Contributions.Latest(payload, topic.getLastHeard(), /* isReplayed= */ false);
+                }
+            }
+            // A will, or a replay before the first live message, has no stored time of arrival.
+            boolean isLive = silence.hasOwnLiveMessages();
+            return new Contributions.Latest(payload, isLive ? payload.getTime() : lastHeard, !isLive);
+        }
+
+        @Override
+        public List<String> geofences(String collection) {
+            return toLatestState().getGeofences().stream()
+                    .filter(visit -> visit.getCollection().equals(collection))
+                    .map(StateGeofence::getGeofence)
+                    .toList();
+        }
+
+        @Override
+        public Map<String, String> properties() {
+            return world.propertiesOf(entity);
+        }
     }
 
     /** Emits the records for the history that say how long the open visits of replays have lasted so far. */
@@ -315,6 +385,7 @@ public final class EntityTrack {
                 || late.hasChanged()
                 || replayed.hasChanged()
                 || silence.hasChanged()
+                || contributions.hasChanged()
                 || alarms.hasChanged();
     }
 
@@ -344,7 +415,8 @@ public final class EntityTrack {
                 silence.liveTopics(),
                 replayed.toRecords(),
                 alarms.toRecords(),
-                late.toRecords());
+                late.toRecords(),
+                contributions.toStored());
     }
 
     /** Returns the tracks whose visits {@link #toLatestState} lists for a record. */

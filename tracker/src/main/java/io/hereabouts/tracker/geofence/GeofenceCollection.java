@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.geofence;
 
+import java.util.Set;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.geofence.Area;
@@ -160,6 +161,11 @@ public final class GeofenceCollection {
 
     CollectionRule rule() {
         return rule;
+    }
+
+    /** Returns the entity ids of the geofences. The caller must not change the set. */
+    public Set<String> ids() {
+        return members.keySet();
     }
 
     int size() {

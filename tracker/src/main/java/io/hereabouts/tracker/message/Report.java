@@ -78,6 +78,15 @@ public record Report(
         return topic().equals(TrackerTopics.FORGET) || erasesHistory();
     }
 
+    /** Returns whether the publication is the result of an aggregate, or clears such a result. */
+    public boolean isResult() {
+        return TrackerTopics.isAggregate(topic());
+    }
+
+    public boolean clearsResult() {
+        return isResult() && !publication().getPayload().hasRemaining();
+    }
+
     public boolean erasesHistory() {
         return topic().equals(TrackerTopics.ERASE);
     }

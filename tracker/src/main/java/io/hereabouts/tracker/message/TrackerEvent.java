@@ -38,7 +38,7 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
     public static final String REPLAYED = "replayed";
 
     /** The client id that is recorded as the publisher of every event. */
-    private static final String PUBLISHER = "hereabouts-tracker";
+    public static final String PUBLISHER = "hereabouts-tracker";
 
     /**
      * Creates an event at a geofence, such as {@code enter}. A {@code cross} event has no visit, so in that case
@@ -55,7 +55,7 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
         }
         addLocation(payload, fix);
         new TreeMap<>(visit.getProperties()).forEach(payload.putObject("properties")::put);
-        String topic = TrackerTopics.EVENTS + collection + "/" + event + "/" + escape(visit.getGeofence());
+        String topic = TrackerTopics.EVENTS + collection + "/" + event + "/" + TrackerTopics.escape(visit.getGeofence());
         return new TrackerEvent(event.toString(), topic, time, fix, payload);
     }
 
@@ -89,11 +89,6 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
         if (fix != null) {
             payload.putArray("location").add(fix.getLon()).add(fix.getLat());
         }
-    }
-
-    /** Percent-encodes the wildcards, which MQTT forbids in a topic name, and the percent sign itself. */
-    private static String escape(String id) {
-        return id.replace("%", "%25").replace("+", "%2B").replace("#", "%23");
     }
 
     /** Returns this event with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */

@@ -34,8 +34,22 @@ final class Neighborhoods<T> {
 
         NeighborhoodDescriptor descriptor();
 
-        Members<T> load(WorldModel world, Resolution resolution) throws WorldUnavailableException;
+        Members<T> load(WorldModel world, Resolution resolution, Update<T> update)
+                throws UnresolvableException, WorldUnavailableException;
+
+        /** Returns whether a change may affect the loaded members, although it does not affect the descriptor. */
+        default boolean isTouched(T members, WorldChange change) {
+            return false;
+        }
     }
+
+    /**
+     * The circumstances in which a rule is resolved.
+     *
+     * @param before the members for the same definition before the changes; null if they are not known
+     * @param free the number of members that the other rules leave
+     */
+    record Update<T>(@Nullable T before, List<WorldChange> changes, int free) {}
 
     /**
      * The members of one rule.
@@ -64,7 +78,8 @@ final class Neighborhoods<T> {
                     || failure == UnresolvableException.Reason.TOO_MANY_ENTITIES;
             return !definition.equals(current)
                     || (hasExceededLimit && System.nanoTime() - endedAt > RETRY_NANOS)
-                    || changes.stream().anyMatch(footprint::isTouchedBy);
+                    || changes.stream().anyMatch(footprint::isTouchedBy)
+                    || (members != null && changes.stream().anyMatch(each -> current.isTouched(members.value, each)));
         }
 
         int size() {
@@ -120,7 +135,7 @@ final class Neighborhoods<T> {
                 }
                 int free = maxMembers
                         - next.values().stream().mapToInt(Attempt::size).sum();
-                last = resolve(rule.getKey(), rule.getValue(), last, free);
+                last = resolve(rule.getKey(), rule.getValue(), last, changes, free);
             }
             next.put(rule.getKey(), last);
         }
@@ -128,7 +143,7 @@ final class Neighborhoods<T> {
         return true;
     }
 
-    private Attempt<T> resolve(String name, Definition<T> definition, @Nullable Attempt<T> last, int free)
+    private Attempt<T> resolve(String name, Definition<T> definition, @Nullable Attempt<T> last, List<WorldChange> changes, int free)
             throws WorldUnavailableException {
         try {
             Resolution resolution = world.resolve(definition.descriptor());
@@ -136,7 +151,10 @@ final class Neighborhoods<T> {
                 throw UnresolvableException.tooManyTogether(
                         resolution.selected().size(), free);
             }
-            Members<T> members = definition.load(world, resolution);
+            T before = (last != null && last.failure == null && last.members != null && last.definition.equals(definition))
+                    ? last.members.value
+                    : null;
+            Members<T> members = definition.load(world, resolution, new Update<>(before, changes, free));
             String problem = members.warning;
             if (resolution.selected().isEmpty()) {
                 String causes = CategoryWarning.line(CategoryWarning.in(definition.descriptor(), resolution, world));

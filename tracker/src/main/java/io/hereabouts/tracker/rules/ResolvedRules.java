@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.rules;
 
+import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
 import io.hereabouts.tracker.alarm.WorldEntities;
 import io.hereabouts.tracker.geofence.CollectionRules;
@@ -15,11 +16,12 @@ import java.util.Set;
  * @param alarms the alarms by name, in the order of the document
  * @param world what the alarms need to know about entities, which always follows the newest world version
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
- *     a collection's geofences or a silence rule's members
+ *     a collection's geofences, or of the members of a silence rule or an aggregate
  */
 public record ResolvedRules(
         CollectionRules geofences,
         Map<String, Set<String>> members,
+        Aggregates aggregates,
         Map<String, Alarm> alarms,
         WorldEntities world,
         long epoch) {

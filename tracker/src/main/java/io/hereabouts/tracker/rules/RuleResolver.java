@@ -1,5 +1,11 @@
 package io.hereabouts.tracker.rules;
 
+import io.hereabouts.world.Membership;
+import io.hereabouts.world.UnresolvableException;
+import io.hereabouts.rules.event.AggregateRule;
+import io.hereabouts.tracker.aggregate.Aggregate;
+import io.hereabouts.tracker.aggregate.Aggregates;
+import io.hereabouts.tracker.rules.Neighborhoods.Update;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.rules.RuleSet;
@@ -43,10 +49,27 @@ public final class RuleResolver {
     /** The {@code entities} of a silence rule, of which only the ids are needed. */
     private record EntityIds(NeighborhoodDescriptor descriptor) implements Definition<Set<String>> {
         @Override
-        public Members<Set<String>> load(WorldModel world, Resolution resolution) {
+        public Members<Set<String>> load(WorldModel world, Resolution resolution, Update<Set<String>> update) {
             Set<String> ids =
                     resolution.selected().stream().map(EntityId::value).collect(Collectors.toUnmodifiableSet());
             return new Members<>(ids, ids.size(), /* warning= */ "");
+        }
+    }
+
+    /** The {@code for} and the {@code members} of an aggregate. */
+    private record Places(NeighborhoodDescriptor descriptor, NeighborhoodDescriptor members)
+            implements Definition<Membership> {
+        @Override
+        public Members<Membership> load(WorldModel world, Resolution resolution, Update<Membership> update)
+                throws UnresolvableException, WorldUnavailableException {
+            Membership all = Membership.resolve(
+                    world, resolution.selected(), members, update.before(), update.changes(), update.free());
+            return new Members<>(all, all.size(), all.warning());
+        }
+
+        @Override
+        public boolean isTouched(Membership membership, WorldChange change) {
+            return membership.isTouchedBy(change);
         }
     }
 
@@ -55,6 +78,7 @@ public final class RuleResolver {
     private final MovingEntities.Source positions;
     private final Neighborhoods<GeofenceCollection> collections;
     private final Neighborhoods<Set<String>> silenceRules;
+    private final Neighborhoods<Membership> memberships;
     private final Predicate<RuleSet> isSuperseded;
     private long worldVersion = -1;
     private volatile @Nullable ResolvedRules rules;
@@ -74,6 +98,7 @@ public final class RuleResolver {
         this.positions = positions;
         this.collections = new Neighborhoods<>(world, "collections", "geofences", maxGeofences);
         this.silenceRules = new Neighborhoods<>(world, "silence", "entities", maxGeofences);
+        this.memberships = new Neighborhoods<>(world, "aggregates", "members", maxGeofences);
         this.isSuperseded = isSuperseded;
     }
 
@@ -116,25 +141,29 @@ public final class RuleResolver {
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
         changes.forEach(entities::onChange);
         if (!collections.update(fixedCollectionsOf(document), changes, () -> isSuperseded.test(document))
-                || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))) {
+                || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))
+                || !memberships.update(placesOf(document), changes, () -> isSuperseded.test(document))) {
             return false;
         }
         Map<String, GeofenceCollection> geofences = collections.members();
         Map<String, Set<String>> members = silenceRules.members();
+        Map<String, Aggregate> aggregates = aggregatesOf(document, geofences);
         long epoch = 0;
         if (before != null) {
             boolean isSame = !isNewDocument
                     && before.geofences().collections().equals(geofences)
-                    && before.members().equals(members);
+                    && before.members().equals(members)
+                    && before.aggregates().resolved().equals(aggregates)
+                    && (changes.isEmpty() || document.aggregates().stream().noneMatch(AggregateRule::readsProperties));
             epoch = before.epoch() + (isSame ? 0 : 1);
         }
         MovingEntities moving = followMoving(
                 document,
                 before == null ? MovingEntities.NONE : before.geofences().moving());
         changes.forEach(change -> worldVersion = change.version());
-        updateProblems(moving);
+        updateProblems(moving, document, aggregates);
         rules = new ResolvedRules(
-                new CollectionRules(document, geofences, moving), members, alarmsOf(document, before), entities, epoch);
+                new CollectionRules(document, geofences, moving), members, new Aggregates(document, aggregates), alarmsOf(document, before), entities, epoch);
         return true;
     }
 
@@ -158,13 +187,38 @@ public final class RuleResolver {
         return definitions;
     }
 
+    private static Map<String, Definition<Membership>> placesOf(RuleSet document) {
+        Map<String, Definition<Membership>> definitions = new LinkedHashMap<>();
+        for (AggregateRule rule : document.aggregates()) {
+            if (rule.places() != null && rule.members() != null) {
+                definitions.put(rule.name(), new Places(rule.places(), rule.members()));
+            }
+        }
+        return definitions;
+    }
+
+    private Map<String, Aggregate> aggregatesOf(RuleSet document, Map<String, GeofenceCollection> geofences) {
+        Map<String, Membership> resolved = memberships.members();
+        Map<String, Aggregate> aggregates = new LinkedHashMap<>();
+        for (AggregateRule rule : document.aggregates()) {
+            Membership membership = resolved.get(rule.name());
+            GeofenceCollection collection = rule.collection() == null ? null : geofences.get(rule.collection());
+            if (membership != null) {
+                aggregates.put(rule.name(), new Aggregate(rule, membership.places(), membership));
+            } else if (collection != null && collection.ids().size() <= Membership.MAX_PLACES) {
+                aggregates.put(rule.name(), new Aggregate(rule, collection.ids(), null));
+            }
+        }
+        return aggregates;
+    }
+
     private MovingEntities followMoving(RuleSet document, MovingEntities before) throws InterruptedException {
         List<CollectionRule> wanted =
                 document.collections().stream().filter(CollectionRule::isMoving).toList();
         return before.rules().equals(wanted) ? before : positions.follow(wanted);
     }
 
-    private void updateProblems(MovingEntities moving) {
+    private void updateProblems(MovingEntities moving, RuleSet document, Map<String, Aggregate> aggregates) {
         List<RuleProblem> current = new ArrayList<>(collections.problems());
         // Waiting for the first position is normal after each start, so it is shown but not logged.
         List<RuleProblem> waiting = new ArrayList<>();
@@ -176,6 +230,13 @@ public final class RuleResolver {
             }
         }
         current.addAll(silenceRules.problems());
+        current.addAll(memberships.problems());
+        for (AggregateRule rule : document.aggregates()) {
+            if (rule.collection() != null && !aggregates.containsKey(rule.name())) {
+                String problem = "needs a resolved collection of at most " + Membership.MAX_PLACES + " geofences";
+                current.add(new RuleProblem("aggregates", rule.name(), problem));
+            }
+        }
         current.stream().filter(each -> !problems.contains(each)).forEach(each -> LOG.warn("The rule {}", each));
         current.addAll(waiting);
         problems = current;

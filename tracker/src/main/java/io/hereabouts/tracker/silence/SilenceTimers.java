@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.silence;
 
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.SilenceRule;
@@ -135,6 +136,16 @@ public final class SilenceTimers {
     /** Returns whether the entity has ever published live. */
     public boolean isEntityLive() {
         return !topics.isEmpty();
+    }
+
+    /** Returns whether the entity has itself published live. The results of aggregates do not count. */
+    public boolean hasOwnLiveMessages() {
+        return topics.stream().anyMatch(known -> !TrackerTopics.isAggregate(known.getTopic()));
+    }
+
+    /** Forgets that a topic name has had live publications. */
+    public void forget(String topic) {
+        topics.removeIf(known -> known.getTopic().equals(topic));
     }
 
     /** Records a live publication, and restarts the timer of each rule that matches its topic name. */

@@ -106,7 +106,7 @@ public record Subscription(
      */
     public boolean isRouted() {
         String filter = topicFilter.value();
-        return isConstrained() || !filter.startsWith("$") || TrackerTopics.mayMatchEvents(filter);
+        return isConstrained() || !filter.startsWith("$") || TrackerTopics.mayMatchPublished(filter);
     }
 
     /**
@@ -117,7 +117,7 @@ public record Subscription(
      */
     public boolean mayMatchStatuses() {
         String filter = topicFilter.value();
-        boolean spansStatusesAndEvents = TrackerTopics.mayMatchEvents(filter) && !TrackerTopics.isEvent(filter);
+        boolean spansStatusesAndEvents = TrackerTopics.mayMatchPublished(filter) && !TrackerTopics.isPublished(filter);
         return !isRouted()
                 || (spansStatusesAndEvents && !isConstrained() && !isShared() && !UplinkProtocol.isFieldEdge(client));
     }

@@ -34,7 +34,7 @@ public record AlarmRule(
      */
     public static Optional<AlarmRule> read(String name, StrictObject entry, Set<String> collections) {
         RuleKeys.checkName(name, entry);
-        TopicFilter topic = RuleKeys.topic(entry);
+        TopicFilter topic = RuleKeys.topicOrAggregates(entry);
         String collection = entry.text("collection").orElse(null);
         if (collection != null && !collections.contains(collection)) {
             entry.problem(

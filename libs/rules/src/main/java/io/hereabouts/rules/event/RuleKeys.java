@@ -1,5 +1,6 @@
 package io.hereabouts.rules.event;
 
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
@@ -48,6 +49,13 @@ public final class RuleKeys {
                     return TopicFilter.parse(text);
                 })
                 .orElse(ALL_TOPICS);
+    }
+
+    /** Reads the key {@code topic} like {@link #topic}, but also accepts the topic names of aggregates. */
+    public static TopicFilter topicOrAggregates(StrictObject entry) {
+        return entry.text("topic").filter(TrackerTopics::isAggregate).isPresent()
+                ? entry.parsed("topic", TopicFilter::parse).orElse(ALL_TOPICS)
+                : topic(entry);
     }
 
     /**

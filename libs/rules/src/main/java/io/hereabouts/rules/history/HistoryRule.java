@@ -31,7 +31,7 @@ public record HistoryRule(String name, TopicFilter topic, int keepDays) {
     /** Reads one entry of {@code history}. Any problem is recorded in the entry. */
     public static Optional<HistoryRule> read(String name, StrictObject entry) {
         RuleKeys.checkName(name, entry);
-        TopicFilter topic = RuleKeys.topic(entry);
+        TopicFilter topic = RuleKeys.topicOrAggregates(entry);
         if (!STORABLE_FILTER.matcher(topic.value()).matches()) {
             entry.problem("topic", "expected at most 512 characters, and no control characters");
         }

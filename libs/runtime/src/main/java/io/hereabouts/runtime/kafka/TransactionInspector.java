@@ -233,7 +233,7 @@ public final class TransactionInspector implements AutoCloseable {
     }
 
     private boolean hasTransactions(String topic) {
-        return Set.of(topics.events(), topics.state(), topics.entities(), topics.deadLetters())
+        return Set.of(topics.events(), topics.state(), topics.contributions(), topics.entities(), topics.deadLetters())
                         .contains(topic)
                 || (topic.startsWith(trackers) && topic.endsWith("-changelog"));
     }

@@ -1,5 +1,10 @@
 package io.hereabouts.runtime.publish;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.nio.charset.StandardCharsets;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
@@ -51,6 +56,13 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     private static final long BUFFER_BYTES = 64L << 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A publication that Kafka has stored. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Written(byte[] key, Publication publication, SourcePosition at) {}
+
+    /** The publications with RETAIN that the next {@link #flush} must retain. */
+    private final Queue<Written> unretained = new ConcurrentLinkedQueue<>();
 
     private final Started started;
     private final Producer<byte[], byte[]> producer;
@@ -218,12 +230,19 @@ public final class KafkaPublicationSink implements PublicationSink {
         fullDisk.get().ifPresent(problem -> failure.compareAndSet(null, new IOException(problem)));
         permits.acquire();
         boolean sent = false;
+        int generation = topics.generation().number();
         try {
             throwIfFailed();
             // The callback records a failure, and the next call of send or flush throws it.
             var unused = producer.send(
                     new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
-                    (metadata, e) -> completed(e));
+                    (metadata, e) -> {
+                        if (e == null && publication.getRetain()) {
+                            unretained.add(new Written(
+                                    key, publication, new SourcePosition(generation, partition, metadata.offset())));
+                        }
+                        completed(e);
+                    });
             sent = true;
         } catch (InterruptException e) {
             throw interrupted(e);
@@ -274,7 +293,31 @@ public final class KafkaPublicationSink implements PublicationSink {
         }
         permits.acquire(inFlight);
         permits.release(inFlight);
+        if (!unretained.isEmpty()) {
+            retain();
+        }
         throwIfFailed();
+    }
+
+    /** Writes the stored publications with RETAIN to the Kafka topic {@code retained}, as an edge does. */
+    private void retain() throws InterruptedException {
+        try {
+            int partitions = producer.partitionsFor(topics.retained()).size();
+            for (Written each = unretained.poll(); each != null; each = unretained.poll()) {
+                Publication message = each.publication;
+                byte[] key = new RetainedKey(message.getTopic(), new String(each.key, StandardCharsets.UTF_8)).bytes();
+                byte[] value = message.getPayload().hasRemaining() ? Framing.encode(message) : null;
+                var unused = producer.send(
+                        new ProducerRecord<>(
+                                topics.retained(), Partitions.partitionOf(key, partitions), key, value, each.at.headers()),
+                        (metadata, e) -> failure.compareAndSet(null, e));
+            }
+            producer.flush();
+        } catch (InterruptException e) {
+            throw interrupted(e);
+        } catch (KafkaException | IllegalStateException e) {
+            failure.compareAndSet(null, e);
+        }
     }
 
     /**

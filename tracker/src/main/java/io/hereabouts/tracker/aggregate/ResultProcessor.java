@@ -1,0 +1,198 @@
+package io.hereabouts.tracker.aggregate;
+
+import io.hereabouts.schemas.avro.Contribution;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.aggregate.Aggregate.Result;
+import io.hereabouts.tracker.message.TrackerEvent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.ContextualProcessor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.ValueAndTimestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the results of the places in one partition. A contribution only marks its place, which is then computed at
+ * most once in the interval {@code every}. The cost of a message therefore does not grow with the size of its place.
+ * Confined to its stream thread.
+ */
+final class ResultProcessor extends ContextualProcessor<String, byte[], String, byte[]> {
+
+    static final String CONTRIBUTIONS = "contributions";
+
+    /** The store with the last result of each place, by which unchanged and removed results are recognized. */
+    static final String RESULTS = "results";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ResultProcessor.class);
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** The delay of a place's first result, in which the trackers write the contributions for a new rule. */
+    private static final long FIRST_RESULT_MILLIS = 3_000;
+
+    /** How long a result waits for contributions that were computed for another version of its rule. */
+    private static final long RULE_CHANGE_MILLIS = 60_000;
+
+    private static final Result CLEARED = new Result("", null);
+
+    private final Supplier<Aggregates> current;
+    private final int partitions;
+    private final UserPropertyNames names;
+
+    /** The keys of the results that may be outdated, each with the time from which it may be computed. */
+    private final Map<String, Long> due = new LinkedHashMap<>();
+
+    private final Map<String, Long> computedAt = new HashMap<>();
+    private KeyValueStore<String, ValueAndTimestamp<byte[]>> contributions;
+    private KeyValueStore<String, ValueAndTimestamp<String>> results;
+    private @Nullable Aggregates reviewed;
+    private long reviewedAt;
+
+    @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
+    ResultProcessor(Supplier<Aggregates> current, int partitions, UserPropertyNames names) {
+        this.current = current;
+        this.partitions = partitions;
+        this.names = names;
+    }
+
+    @Override
+    public void init(ProcessorContext<String, byte[]> context) {
+        super.init(context);
+        contributions = context.getStateStore(CONTRIBUTIONS);
+        results = context.getStateStore(RESULTS);
+        reviewed = null;
+        context.schedule(INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::punctuate);
+    }
+
+    @Override
+    public void process(Record<String, byte[]> record) {
+        if (record.key().chars().filter(c -> c == 0).count() == 2) {
+            mark(ContributionKeys.resultOf(record.key()));
+        }
+    }
+
+    private void mark(String key) {
+        due.computeIfAbsent(key, absent -> {
+            Aggregate aggregate = current.get().resolved().get(ContributionKeys.rule(key));
+            ValueAndTimestamp<String> last = results.get(key);
+            long now = context().currentSystemTimeMs();
+            if (last == null) {
+                return now + FIRST_RESULT_MILLIS;
+            }
+            // A time in the future comes from a clock that has been set back, or from the clock of another tracker.
+            long since = Math.min(now, computedAt.getOrDefault(key, last.timestamp()));
+            return aggregate == null ? now : since + aggregate.rule().everyMillis();
+        });
+    }
+
+    private void punctuate(long now) {
+        Aggregates aggregates = current.get();
+        if (!aggregates.equals(reviewed) || now < reviewedAt) {
+            markAll(aggregates, now);
+        }
+        List<String> ready = due.entrySet().stream()
+                .filter(entry -> entry.getValue() <= now)
+                .map(Map.Entry::getKey)
+                .toList();
+        long deadline = System.nanoTime() + INTERVAL.toNanos();
+        for (int i = 0; i < ready.size() && System.nanoTime() - deadline < 0; i++) {
+            due.remove(ready.get(i));
+            update(ready.get(i), aggregates, now);
+        }
+    }
+
+    /** Marks the places of this partition, and those that have had a result, after the rules or places have changed. */
+    private void markAll(Aggregates aggregates, long now) {
+        reviewed = aggregates;
+        reviewedAt = now;
+        due.clear();
+        aggregates.resolved().forEach((name, aggregate) -> aggregate.places().stream()
+                .map(place -> ContributionKeys.ofResult(place, name))
+                .filter(key -> ContributionKeys.partitionOf(key, partitions) == context().taskId().partition())
+                .forEach(this::mark));
+        try (var all = results.all()) {
+            all.forEachRemaining(entry -> mark(entry.key));
+        }
+    }
+
+    private void update(String key, Aggregates aggregates, long now) {
+        String rule = ContributionKeys.rule(key);
+        String place = ContributionKeys.place(key);
+        Aggregate aggregate = aggregates.resolved().get(rule);
+        if (aggregate == null || !aggregate.places().contains(place)) {
+            computedAt.remove(key);
+            if ((aggregate != null || aggregates.hasRemoved(rule)) && results.get(key) != null) {
+                results.delete(key);
+                publish(place, rule, CLEARED, now);
+            }
+            return;
+        }
+        List<Contribution> all = read(key, aggregate);
+        int digest = aggregate.rule().digest();
+        if (all.removeIf(each -> each.getDigest() != digest) && now - reviewedAt < RULE_CHANGE_MILLIS) {
+            due.put(key, now + 1_000);
+            return;
+        }
+        computedAt.put(key, now);
+        Result result = aggregate.resultOf(place, all);
+        String text = result.payload() + result.replayedAt();
+        if (!text.equals(ValueAndTimestamp.getValueOrNull(results.get(key)))) {
+            results.put(key, ValueAndTimestamp.make(text, now));
+            publish(place, rule, result, now);
+        }
+    }
+
+    /** Reads the contributions to a place, without those of former members that no tracker has removed yet. */
+    private List<Contribution> read(String key, Aggregate aggregate) {
+        String place = ContributionKeys.place(key);
+        List<Contribution> found = new ArrayList<>();
+        try (var all = contributions.prefixScan(key, new StringSerializer())) {
+            all.forEachRemaining(entry -> {
+                String member = entry.key.substring(key.length());
+                try {
+                    if (aggregate.membership() == null
+                            || aggregate.membership().placesOf(member).contains(place)) {
+                        found.add(Framing.decode(entry.value.value(), Contribution.class));
+                    }
+                } catch (UndecodableException e) {
+                    LOG.error("Ignoring the contribution of {} to {}: {}", member, place, e.getMessage());
+                }
+            });
+        }
+        return found;
+    }
+
+    private void publish(String place, String rule, Result result, long now) {
+        Publication publication = Publication.newBuilder()
+                .setTopic(TrackerTopics.AGGREGATES + rule + "/" + TrackerTopics.escape(place))
+                .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
+                .setPublisher(TrackerEvent.PUBLISHER)
+                .setEdge("")
+                .setQos(1)
+                .setRetain(true)
+                .setEventTime(result.replayedAt() == null ? now : result.replayedAt())
+                .setPayloadFormatIndicator(1)
+                .setContentType("application/json")
+                .setUserProperties(result.replayedAt() == null ? List.of() : List.of(ReplayedProperty.mark(names)))
+                .setPayload(StandardCharsets.UTF_8.encode(result.payload()))
+                .build();
+        context().forward(new Record<>(place, Framing.encode(publication), now));
+    }
+}

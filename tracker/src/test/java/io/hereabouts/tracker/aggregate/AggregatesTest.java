@@ -1,0 +1,307 @@
+package io.hereabouts.tracker.aggregate;
+
+import static io.hereabouts.tracker.TrackerDriver.site;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.tracker.TrackerDriver;
+import io.hereabouts.world.ChangeSet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.TopologyTestDriver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the tracker's topology and the aggregator's topology, and passes the records between them. */
+class AggregatesTest {
+
+    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
+    private static final String WEST = "POLYGON ((0 1, 1 1, 1 2, 0 2, 0 1))";
+    private static final String EAST = "POLYGON ((1 1, 2 1, 2 2, 1 2, 1 1))";
+
+    private static final String PARKING =
+            """
+            aggregates:
+              parking:
+                for: {stages: [{categories: [district]}]}
+                members: {stages: [{references: ['{id}'], categories: [garage]}]}
+                max-age: 600
+                fields:
+                  free: {sum: payload.free}
+            """;
+
+    private final Map<String, String> retained = new TreeMap<>();
+    private final List<Publication> published = new ArrayList<>();
+    private TrackerDriver tracker;
+    private TopologyTestDriver aggregator;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        tracker = new TrackerDriver(directory.resolve("tracker"));
+        tracker.addSite("district/west", WEST);
+        tracker.addSite("district/east", EAST);
+        tracker.addSite("garage/1", "POINT (0.2 1.5)");
+        tracker.addSite("garage/2", "POINT (0.4 1.5)");
+        Properties settings = new Properties();
+        settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("aggregator").toString());
+        Aggregator application = new Aggregator(
+                KafkaConnection.to("unused:1"),
+                TOPICS,
+                UserPropertyNames.DEFAULT,
+                settings,
+                () -> tracker.resolver.rules().aggregates());
+        aggregator = new TopologyTestDriver(application.topology(1), settings, Instant.ofEpochMilli(tracker.now()));
+    }
+
+    @AfterEach
+    void stop() {
+        aggregator.close();
+        tracker.close();
+    }
+
+    private void pass(int seconds) throws Exception {
+        for (int i = 0; i < seconds; i++) {
+            tracker.pass(Duration.ofSeconds(1));
+            var input = aggregator.createInputTopic(
+                    TOPICS.contributions(), new StringSerializer(), new ByteArraySerializer());
+            tracker.contributions().forEach(input::pipeInput);
+            aggregator.advanceWallClockTime(Duration.ofSeconds(1));
+            for (var record : aggregator
+                    .createOutputTopic(TOPICS.events(), new StringDeserializer(), new ByteArrayDeserializer())
+                    .readKeyValuesToList()) {
+                Publication result = Framing.decode(record.value, Publication.class);
+                published.add(result);
+                String payload = UTF_8.decode(result.getPayload().duplicate()).toString();
+                retained.compute(record.key, (place, old) -> payload.isEmpty() ? null : payload.replace("\"", ""));
+                tracker.write(record.key, record.value);
+            }
+        }
+    }
+
+    private Map<String, String> results() throws Exception {
+        pass(10);
+        return retained;
+    }
+
+    private void report(String garage, String payload) {
+        tracker.publish(garage, tracker.message("parking/state", payload));
+    }
+
+    @Test
+    void shouldStartFromTheLatestStateAndCountEachMemberOnce() throws Exception {
+        report("garage/1", "{\"free\": 1}");
+        report("garage/1", "{\"free\": 400}");
+        tracker.publish("garage/1", tracker.message("parking/battery", "{\"volts\": 3}"));
+        tracker.useRules(PARKING);
+
+        assertThat(results())
+                .containsOnly(
+                        Map.entry("district/west", "{free:400,members:2,reporting:1}"),
+                        Map.entry("district/east", "{members:0,reporting:0}"));
+        assertThat(published).hasSize(2).allMatch(Publication::getRetain);
+
+        report("garage/2", "{\"free\": 10}");
+        assertThat(results()).containsEntry("district/west", "{free:410,members:2,reporting:2}");
+
+        tracker.publish(
+                "garage/2", TrackerDriver.dated(tracker.message("parking/state", "{\"free\": 7}"), tracker.now() - 60_000));
+        tracker.failOver();
+        pass(10);
+        assertThat(published).hasSize(3);
+    }
+
+    @Test
+    void shouldPublishAtMostOnceInTheInterval() throws Exception {
+        tracker.useRules(PARKING + "    every: 20\n");
+        pass(5);
+
+        for (int second = 0; second < 60; second++) {
+            report("garage/1", "{\"free\": " + second + "}");
+            pass(1);
+        }
+        pass(25);
+
+        assertThat(published.stream().filter(result -> result.getTopic().endsWith("west")))
+                .hasSizeBetween(4, 5);
+        assertThat(retained).containsEntry("district/west", "{free:59,members:2,reporting:1}");
+    }
+
+    @Test
+    void shouldComputeEachOperationForTheMembersThatPassTheFilter() throws Exception {
+        tracker.addSite("garage/3", "POINT (0.6 1.5)");
+        tracker.useRules(PARKING
+                + """
+                      low: {min: payload.free}
+                      high: {max: payload.free}
+                      mean: {mean: payload.free, weight: payload.size}
+                      open: {sum: payload.open}
+                      gold: {sum: "properties.tier == 'gold'"}
+                    filter: payload.free >= 0
+                """);
+        report("garage/1", "{\"free\": 10, \"size\": 3, \"open\": true}");
+        report("garage/2", "{\"free\": 20, \"size\": 1, \"open\": false}");
+        report("garage/3", "{\"free\": -1, \"size\": 1, \"open\": true}");
+
+        assertThat(results())
+                .containsEntry("district/west", "{free:30,low:10,high:20,mean:12.5,open:1,gold:2,members:3,reporting:2}");
+    }
+
+    @Test
+    void shouldRecoverFromAbsurdValues() throws Exception {
+        tracker.useRules(PARKING);
+        report("garage/1", "{\"free\": 1e308}");
+        report("garage/2", "{\"free\": 1e308}");
+        assertThat(results()).containsEntry("district/west", "{members:2,reporting:2}");
+
+        report("garage/1", "{\"free\": \"many\"}");
+        report("garage/2", "{\"free\": 0.1}");
+        assertThat(results()).containsEntry("district/west", "{free:0.1,members:2,reporting:2}");
+
+        report("garage/1", "{\"free\": NaN}");
+        report("garage/2", "{\"free\": 3}");
+        assertThat(results()).containsEntry("district/west", "{free:3,members:2,reporting:2}");
+    }
+
+    @Test
+    void shouldExpireAMemberButNotDuringAnOutage() throws Exception {
+        tracker.useRules(PARKING);
+        report("garage/1", "{\"free\": 5}");
+        pass(10);
+
+        tracker.passWithoutEdges(Duration.ofHours(1));
+        assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
+
+        tracker.pass(Duration.ofMinutes(10));
+        assertThat(results()).containsEntry("district/west", "{members:2,reporting:0}");
+
+        report("garage/1", "{\"free\": 5}");
+        assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
+    }
+
+    @Test
+    void shouldFollowTheWorldModelAndTheRule() throws Exception {
+        tracker.useRules(PARKING);
+        report("garage/1", "{\"free\": 5}");
+        report("garage/2", "{\"free\": 7}");
+        pass(10);
+
+        tracker.addSite("garage/2", "POINT (1.5 1.5)");
+        assertThat(results().values())
+                .containsExactly("{free:7,members:1,reporting:1}", "{free:5,members:1,reporting:1}");
+
+        published.clear();
+        tracker.useRules(PARKING.replace("payload.free", "payload.free * 2"));
+        assertThat(results()).containsEntry("district/west", "{free:10,members:1,reporting:1}");
+        assertThat(published).as("no result mixes the two versions").hasSize(2);
+
+        tracker.publish("garage/1", tracker.message(TrackerTopics.ERASE, ""));
+        tracker.change(ChangeSet.delete(List.of(EntityId.of("district/east"))));
+        assertThat(results()).containsOnly(Map.entry("district/west", "{members:1,reporting:0}"));
+        assertThat(tracker.states()).containsKey("district/west").doesNotContainKey("district/east");
+
+        tracker.useRules("{}");
+        assertThat(results()).isEmpty();
+        assertThat(tracker.states()).containsOnlyKeys("garage/2");
+    }
+
+    @Test
+    void shouldCountTheEntitiesInsideTheGeofencesOfACollection() throws Exception {
+        tracker.useRules(
+                """
+                collections:
+                  districts: {geofences: {stages: [{categories: [district]}]}}
+                aggregates:
+                  buses: {collection: districts, topic: 'fleet/#'}
+                """);
+        tracker.publish("bus/1", tracker.fix(0.5, 1.5));
+        tracker.publish("bus/2", tracker.fix(0.5, 1.5));
+        assertThat(results().values()).containsExactly("{members:0,reporting:0}", "{members:2,reporting:2}");
+
+        tracker.publish("bus/2", tracker.fix(1.5, 1.5));
+        assertThat(results().values()).containsExactly("{members:1,reporting:1}", "{members:1,reporting:1}");
+    }
+
+    @Test
+    void shouldMarkAResultOfReplayedValuesAndShowItInTheState() throws Exception {
+        tracker.useRules(PARKING);
+        pass(10);
+        long time = tracker.now() - Duration.ofDays(400).toMillis();
+
+        tracker.publish(
+                "garage/1",
+                tracker.replayed(0.2, 1.5, time).setPayload(UTF_8.encode("{\"free\": 5}")));
+
+        assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
+        Publication result = published.get(published.size() - 1);
+        assertThat(ReplayedProperty.isIn(result, UserPropertyNames.DEFAULT)).isTrue();
+        assertThat(result.getEventTime()).isEqualTo(time);
+        assertThat(tracker.states())
+                .extractingByKey("district/west")
+                .matches(state -> state.getPayloads().get(0).getTime() == time);
+    }
+
+    @Test
+    void shouldRaiseAnAlarmOnAResult() throws Exception {
+        tracker.useRules(PARKING
+                + "alarms:\n  full: {topic: '$hereabouts/aggregates/parking/#', raise: payload.free < 3, for: 20}");
+        report("garage/1", "{\"free\": 2}");
+
+        pass(40);
+
+        assertThat(tracker.eventTopics()).containsExactly("full/raised");
+    }
+
+    @Test
+    void shouldNotRunARuleThatPutsAMemberIntoTooManyPlaces() throws Exception {
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 600)
+                .mapToObj(number -> site("district/" + number, WEST, Map.of()))
+                .toList()));
+
+        tracker.useRules(PARKING);
+
+        assertThat(results()).isEmpty();
+        assertThat(tracker.resolver.problems()).singleElement().asString().contains("more than 500 places");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'{id}' | district/west | expected '{id}' among the references",
+                "{sum: payload.free} | {sum: payload.a, max: payload.a} | exactly one of",
+                "{sum: payload.free} | {sum: payload.a, weight: payload.b} | applies only to a mean",
+                "free: | members: | is a field of every result",
+                "max-age: 600 | topic: '$hereabouts/aggregates/#' | begins with '$'",
+                "max-age: 600 | collection: districts | only one of the two forms",
+            })
+    void shouldRefuseAnInvalidRule(String valid, String invalid, String expected) {
+        assertThatThrownBy(() -> tracker.useRules(PARKING.replace(valid, invalid)))
+                .hasMessageContaining(expected);
+    }
+}
