@@ -84,6 +84,7 @@ nav:
           - guides/devices.md
           - guides/brokers.md
           - guides/alerts.md
+          - guides/aggregates.md
           - guides/state.md
           - guides/history.md
           - guides/time.md

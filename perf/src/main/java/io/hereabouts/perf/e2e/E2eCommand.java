@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             DevicesBenchmark.class,
             RecordingBenchmark.class,
             ListsBenchmark.class,
+            AggregatesBenchmark.class,
             FleetBenchmark.class,
             SessionsBenchmark.class,
             RestartBenchmark.class,

@@ -50,6 +50,7 @@ record Subject(String name, List<Integer> types) {
             Map.entry("edges", List.of(SchemaIds.EDGE_LEASE, SchemaIds.EDGE_REMOVAL, SchemaIds.UPTIME_CHECKPOINT)),
             Map.entry("entities", List.of(SchemaIds.ENTITY)),
             Map.entry("state", List.of(SchemaIds.ENTITY_STATE)),
+            Map.entry("contributions", List.of(SchemaIds.CONTRIBUTION)),
             Map.entry("tracker(\\.g\\d+)?-entities-changelog", List.of(SchemaIds.TRACKED_ENTITY)),
             Map.entry("webhook-tests", List.of(SchemaIds.WEBHOOK_TEST_MESSAGE)),
             Map.entry("generations", List.of(SchemaIds.PARTITION_EXPANSION_STATE)));
