@@ -1,6 +1,5 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -13,6 +12,7 @@ import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
@@ -245,10 +245,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     private Outcome update(Record<byte[], byte[]> record, Report report) {
         TrackedEntity stored = store.get(report.entity());
-        if (report.clearsResult()
-                && (stored == null || (stored.getFix() == null && stored.getPayloads().stream().allMatch(payload -> payload.getTopic().equals(report.topic()))))) {
-            store.delete(report.entity(), stored);
-            return Outcome.FORGOTTEN;
+        if (report.clearsResult()) {
+            return stored == null ? Outcome.SKIPPED : clearResult(report, stored);
         }
         if (report.isWill()) {
             return stored == null || stored.getLastHeard() == EntityTrack.NOT_HEARD
@@ -274,6 +272,16 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         // be reported with the event "silent".
         var unused = apply(report.withoutFixAndAlarms(), stored, owner);
         return deadLetter(record, TOO_COMPLEX, problem);
+    }
+
+    /** Removes the result of an aggregate from a place, and deletes the place's state if nothing else is left. */
+    private Outcome clearResult(Report report, TrackedEntity stored) {
+        Outcome outcome = apply(report, stored, stored.getOwner()).orElse(Outcome.SKIPPED);
+        TrackedEntity rest = store.get(report.entity());
+        if (rest != null && rest.getFix() == null && rest.getPayloads().isEmpty()) {
+            store.delete(report.entity(), rest);
+        }
+        return outcome;
     }
 
     /** Loads an entity, applies a publication, and saves the result. Returns empty if the new state is too large. */
@@ -439,9 +447,8 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         }
         while (sweepPosition != null) {
             sweepPosition = store.scan(sweepPosition, (entity, stored) -> {
-                // A watched member does not expire, because it would join its rule again, and be reported again.
                 if (processed.until() - stored.getLastHeard() >= retentionMillis
-                        && !load(entity, stored).isWatchedMember()) {
+                        && load(entity, stored).mayExpire()) {
                     store.delete(entity, stored);
                 } else {
                     refresh(entity, stored, processed);

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.tracker.aggregate.Aggregator;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesFollower;
@@ -13,6 +12,7 @@ import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.tracker.aggregate.Aggregator;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.geofence.PositionFeed;
 import io.hereabouts.tracker.rules.RuleResolver;

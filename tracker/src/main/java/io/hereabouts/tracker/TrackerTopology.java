@@ -1,13 +1,13 @@
 package io.hereabouts.tracker;
 
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import io.hereabouts.tracker.aggregate.ContributionKeys;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.tracker.aggregate.ContributionKeys;
 import io.hereabouts.tracker.store.SharedRocksDbMemory;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;

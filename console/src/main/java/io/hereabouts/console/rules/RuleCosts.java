@@ -1,9 +1,9 @@
 package io.hereabouts.console.rules;
 
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.world.Membership;
 import io.hereabouts.rules.RuleNeighborhood;
 import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.world.Membership;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;

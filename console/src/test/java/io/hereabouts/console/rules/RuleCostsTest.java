@@ -51,6 +51,16 @@ class RuleCostsTest {
     }
 
     @Test
+    void shouldRefuseAnAggregateWhosePlacesTogetherHaveTooManyMembers() throws Exception {
+        String rule = "aggregates: {all: {for: {stages: [{categories: [site]}]},"
+                + " members: {stages: [{references: ['{id}'], categories: [%s]}]}}}";
+
+        assertThat(check("{}", rule.formatted("tree"))).isEmpty();
+        assertThat(check("{}", rule.formatted("stop")))
+                .startsWith("aggregates.all is too costly: $: the places and their members are more than 3");
+    }
+
+    @Test
     void shouldBlameTheNewRuleIfAllTogetherAreTooLarge() throws Exception {
         assertThat(check(collections(STOPS), collections(SITES, STOPS)))
                 .startsWith("collections.sites is too costly: $: neighborhood has 2 entities, but the other rules");

@@ -1,7 +1,7 @@
 package io.hereabouts.rules;
 
-import org.jspecify.annotations.Nullable;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The neighborhood that a rule selects from the world model. Immutable.
@@ -9,7 +9,8 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
  * @param key the key of the document under which the rule is, such as {@code collections}
  * @param members the descriptor that an aggregate resolves for each selected entity; null for any other rule
  */
-public record RuleNeighborhood(String key, String name, NeighborhoodDescriptor descriptor, @Nullable NeighborhoodDescriptor members) {
+public record RuleNeighborhood(
+        String key, String name, NeighborhoodDescriptor descriptor, @Nullable NeighborhoodDescriptor members) {
 
     static final String SUBSCRIPTIONS = "subscriptions";
 

@@ -1,9 +1,8 @@
 package io.hereabouts.rules;
 
-import java.util.HashSet;
-import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
@@ -14,6 +13,7 @@ import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,16 +52,21 @@ public record RuleSet(
         return StrictObject.readYaml(yaml, "keys such as 'publish' or 'collections'", document -> {
             Set<String> collections = document.objectsByName("collections").keySet();
             String digest = Sha256.shortHex(document.json());
-            List<CollectionRule> valid =
+            List<CollectionRule> collectionRules =
                     named(document, "collections", (name, entry) -> CollectionRule.read(name, entry, parser));
-            Set<String> fixed = new HashSet<>(collections);
-            valid.stream().filter(CollectionRule::isMoving).forEach(rule -> fixed.remove(rule.name()));
+            Set<String> withFixedGeofences = new HashSet<>(collections);
+            collectionRules.stream()
+                    .filter(CollectionRule::isMoving)
+                    .forEach(rule -> withFixedGeofences.remove(rule.name()));
             RuleSet rules = new RuleSet(
                     digest,
                     DeviceRules.read(document, limits),
-                    valid,
+                    collectionRules,
                     named(document, "silence", (name, entry) -> SilenceRule.read(name, entry, parser)),
-                    named(document, "aggregates", (name, entry) -> AggregateRule.read(name, entry, parser, fixed)),
+                    named(
+                            document.limitSize("aggregates", AggregateRule.MAX_RULES),
+                            "aggregates",
+                            (name, entry) -> AggregateRule.read(name, entry, parser, withFixedGeofences)),
                     named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
                     named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read),
                     named(document.limitSize("history", HistoryRule.MAX_RULES), "history", HistoryRule::read));
@@ -85,7 +90,8 @@ public record RuleSet(
         }
         for (AggregateRule rule : aggregates) {
             Optional.ofNullable(rule.places())
-                    .ifPresent(places -> all.add(new RuleNeighborhood("aggregates", rule.name(), places, rule.members())));
+                    .ifPresent(
+                            places -> all.add(new RuleNeighborhood("aggregates", rule.name(), places, rule.members())));
         }
         new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
                 .ifPresent(

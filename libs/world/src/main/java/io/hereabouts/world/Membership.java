@@ -22,7 +22,7 @@ public final class Membership {
     /** The limit on the places of one member, because each of its messages is written to Kafka once for each. */
     private static final int MAX_PLACES_OF_MEMBER = 500;
 
-    private static final Duration MAX_TIME = Duration.ofMinutes(2);
+    private static final Duration MAX_TIME = Duration.ofMinutes(1);
     private static final int SAMPLE = 100;
 
     /** @param problem why the place has no members; null if it was resolved */
@@ -36,7 +36,9 @@ public final class Membership {
     private Membership(Map<String, Place> places) throws UnresolvableException {
         this.places = places;
         this.placeIds = Set.copyOf(places.keySet());
-        this.size = places.values().stream().mapToInt(place -> place.members.size()).sum();
+        this.size = places.values().stream()
+                .mapToInt(place -> 1 + place.members.size())
+                .sum();
         for (String place : placeIds.stream().sorted().toList()) {
             for (EntityId member : membersOf(place)) {
                 List<String> ofMember = placesByMember.computeIfAbsent(member.value(), first -> new ArrayList<>(1));
@@ -76,7 +78,7 @@ public final class Membership {
                 place = resolvePlace(world, id, members);
             }
             all.put(id.value(), place);
-            size += place.members.size();
+            size += 1 + place.members.size();
             checkLimits(size, maxSize, System.nanoTime() - deadline > 0);
         }
         return new Membership(all);
@@ -93,13 +95,13 @@ public final class Membership {
         int count = Math.min(SAMPLE, places.size());
         double factor = places.size() / (double) Math.max(1, count);
         // The extra second allows for a cold start, which must not be extrapolated.
-        long deadline = System.nanoTime() + (long) (MAX_TIME.toNanos() / Math.max(factor, 12)) + 1_000_000_000;
+        long deadline = System.nanoTime() + (long) (MAX_TIME.toNanos() / Math.max(factor, 6)) + 1_000_000_000;
         Map<EntityId, Integer> placesOfMember = new HashMap<>();
         long size = 0;
         for (int index : IntStream.range(0, count).map(i -> (int) (i * factor)).toArray()) {
             List<EntityId> found = resolvePlace(world, places.get(index), members).members;
             found.forEach(member -> placesOfMember.merge(member, 1, Integer::sum));
-            size += found.size();
+            size += 1 + found.size();
             checkLimits(Math.round(size * factor), maxSize, System.nanoTime() - deadline > 0);
         }
         int most = placesOfMember.values().stream().reduce(0, Math::max);
@@ -121,7 +123,7 @@ public final class Membership {
         if (size > maxSize) {
             throw UnresolvableException.exceeds(
                     Reason.TOO_MANY_ENTITIES,
-                    "the places together have more than " + maxSize + " members (neighborhood.max-entities)");
+                    "the places and their members are more than " + maxSize + " (neighborhood.max-entities)");
         }
         if (isOverdue) {
             throw UnresolvableException.exceeds(
@@ -159,7 +161,7 @@ public final class Membership {
         return placesByMember.getOrDefault(entity, List.of());
     }
 
-    /** Returns the sum of the numbers of members of all places. */
+    /** Returns the number of places, plus the sum of their numbers of members. */
     public int size() {
         return size;
     }
@@ -169,6 +171,20 @@ public final class Membership {
         return places.values().stream().anyMatch(place -> place.footprint.isTouchedBy(change));
     }
 
+    /** Two memberships are equal if they have the same places with the same members. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other == this
+                || (other instanceof Membership that
+                        && placeIds.equals(that.placeIds)
+                        && placesByMember.equals(that.placesByMember));
+    }
+
+    @Override
+    public int hashCode() {
+        return size;
+    }
+
     /** Returns a description of what is probably a mistake in the rule, or an empty string. */
     public String warning() {
         return places.values().stream()
@@ -176,6 +192,6 @@ public final class Membership {
                 .sorted()
                 .findFirst()
                 .map(problem -> "cannot resolve the members of " + problem)
-                .orElse(size == 0 ? "has no members in any place yet" : "");
+                .orElse(placesByMember.isEmpty() ? "has no members in any place yet" : "");
     }
 }

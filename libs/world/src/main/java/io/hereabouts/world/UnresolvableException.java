@@ -70,11 +70,11 @@ public final class UnresolvableException extends Exception {
                 "neighborhood has " + entities + " entities, the limit is " + limits.maxEntities());
     }
 
-    /** Returns the exception for a rule's neighborhood that is larger than what the other rules leave to it. */
     static UnresolvableException exceeds(Reason reason, String problem) {
         return new UnresolvableException(reason, "$", problem);
     }
 
+    /** Returns the exception for a rule's neighborhood that is larger than what the other rules leave to it. */
     public static UnresolvableException tooManyTogether(int entities, int free) {
         return new UnresolvableException(
                 Reason.TOO_MANY_ENTITIES,

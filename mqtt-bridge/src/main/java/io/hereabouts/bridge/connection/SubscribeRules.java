@@ -174,7 +174,8 @@ final class SubscribeRules {
                     "reserved_topic",
                     ReasonCode.TOPIC_FILTER_INVALID,
                     subscribed.text() + ": topics below " + SystemTopics.ROOT + " are internal, except those below "
-                            + TrackerTopics.EVENTS + ", " + TrackerTopics.AGGREGATES + " and, without $share, " + SystemTopics.STATUS);
+                            + TrackerTopics.EVENTS + ", " + TrackerTopics.AGGREGATES + " and, without $share, "
+                            + SystemTopics.STATUS);
         }
         // A missing grant is ignored for a subscription to status topics, because these topics need no grant.
         if (constraint instanceof ConstraintParser.Invalid invalid

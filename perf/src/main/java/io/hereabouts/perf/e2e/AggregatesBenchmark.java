@@ -67,7 +67,8 @@ final class AggregatesBenchmark extends Benchmark {
 
     private final LongAdder refused = new LongAdder();
 
-    private record Stack(MqttTestClient gateway, Wiring wiring, ConsumerGroups groups, boolean aggregates, List<Double> rates) {}
+    private record Stack(
+            MqttTestClient gateway, Wiring wiring, ConsumerGroups groups, boolean aggregates, List<Double> rates) {}
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
@@ -95,7 +96,8 @@ final class AggregatesBenchmark extends Benchmark {
     /** Starts a stack whose places have this many members, or a stack without places and aggregates for 0. */
     private Stack start(Started started, int members)
             throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-        Path rules = Files.writeString(started.add(TempDirectory.create()).path().resolve("rules.yaml"), "{}");
+        Path rules =
+                Files.writeString(started.add(TempDirectory.create()).path().resolve("rules.yaml"), "{}");
         StackFixture fixture =
                 started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", rules.toString())), progress));
         Semaphore results = new Semaphore(0);
@@ -104,13 +106,15 @@ final class AggregatesBenchmark extends Benchmark {
             List<PhysicalEntity> world = new ArrayList<>();
             for (int sensor = 0; sensor < sensors; sensor++) {
                 int place = sensor / members;
-                String point = "POINT (" + (10 + place % 100 * 0.01) + " " + (50 + Math.floorDiv(place, 100) * 0.01) + ")";
+                String point =
+                        "POINT (" + (10 + place % 100 * 0.01) + " " + (50 + Math.floorDiv(place, 100) * 0.01) + ")";
                 if (sensor % members == 0) {
                     world.add(entity("place", place, point));
                 }
                 world.add(entity("sensor", sensor, point));
             }
-            String proof = "{\"stages\": [{\"references\": [\"sensor/" + (sensors - 1) + "\"], \"categories\": [\"place\"]}]}";
+            String proof =
+                    "{\"stages\": [{\"references\": [\"sensor/" + (sensors - 1) + "\"], \"categories\": [\"place\"]}]}";
             started.add(TemporaryEntities.add(fixture, "sensor", world, proof));
             MqttClients.subscribe(gateway, TrackerTopics.AGGREGATES + "levels/place/0", 1);
             Files.writeString(rules, RULES);

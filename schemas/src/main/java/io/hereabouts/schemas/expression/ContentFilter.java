@@ -1,6 +1,5 @@
 package io.hereabouts.schemas.expression;
 
-import java.util.function.Supplier;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.cel.common.types.SimpleType;
@@ -157,12 +156,7 @@ public final class ContentFilter {
 
         /** Creates the input for a payload of the latest state, with the properties of its entity. */
         public Input(String topic, String entity, Map<String, String> properties, ByteBuffer payload) {
-            this(topic, entity, () -> properties, payload);
-        }
-
-        /** Creates the input for a payload of the latest state. The properties are read only if they are needed. */
-        public Input(String topic, String entity, Supplier<Map<String, String>> properties, ByteBuffer payload) {
-            this.variables = new Variables(topic, entity, List.of(), payload, properties);
+            this.variables = new Variables(topic, entity, List.of(), payload, () -> properties);
         }
 
         /**

@@ -62,6 +62,8 @@ public final class TrackerTopics {
      * begins with one of their prefixes, or has a wildcard in its second level, as {@code $hereabouts/#} does.
      */
     public static boolean mayMatchPublished(String topicFilter) {
-        return isPublished(topicFilter) || topicFilter.equals("$hereabouts/#") || topicFilter.startsWith("$hereabouts/+/");
+        return isPublished(topicFilter)
+                || topicFilter.equals("$hereabouts/#")
+                || topicFilter.startsWith("$hereabouts/+/");
     }
 }

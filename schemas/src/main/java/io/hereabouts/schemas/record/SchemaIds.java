@@ -1,8 +1,8 @@
 package io.hereabouts.schemas.record;
 
-import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Barrier;
+import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.avro.EdgeLease;

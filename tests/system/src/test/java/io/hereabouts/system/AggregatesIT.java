@@ -1,7 +1,5 @@
 package io.hereabouts.system;
 
-import io.hereabouts.testkit.data.PublishedData;
-import io.hereabouts.testkit.postgis.TestPostgis;
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,8 +15,10 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.city.RealCity;
+import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.world.ChangeSet;
 import java.io.IOException;
@@ -127,7 +127,10 @@ class AggregatesIT {
                             .filter(json::has)
                             .map(field -> json.get(field).asText())
                             .collect(Collectors.joining(" "))
-                    + (json.has("speed") ? String.format(Locale.ROOT, " %.4f", json.get("speed").asDouble()) : "");
+                    + (json.has("speed")
+                            ? String.format(
+                                    Locale.ROOT, " %.4f", json.get("speed").asDouble())
+                            : "");
             latest.compute(propertyValues(result, "entity").get(0), (place, old) -> text.isEmpty() ? null : text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -205,8 +208,7 @@ class AggregatesIT {
         List<PhysicalEntity> world = new ArrayList<>();
         List<Reading> readings = new ArrayList<>();
         for (int x = 1; x <= 6; x++) {
-            world.add(site(
-                    "district/" + x, "POLYGON ((%1$d 1, %2$d 1, %2$d 2, %1$d 2, %1$d 1))".formatted(x, x + 1)));
+            world.add(site("district/" + x, "POLYGON ((%1$d 1, %2$d 1, %2$d 2, %1$d 2, %1$d 1))".formatted(x, x + 1)));
         }
         for (int number = 0; number < 100; number++) {
             String id = "detector/" + number;
@@ -234,10 +236,16 @@ class AggregatesIT {
     void shouldAgreeWithPostgisOnADayInBerlin() throws Exception {
         Path data = PublishedData.require("sensors");
         Map<String, PhysicalEntity> world = new LinkedHashMap<>();
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(data.resolve("world/berlin-lor-districts.geojson.gz")))) {
+        try (InputStream in =
+                new GZIPInputStream(Files.newInputStream(data.resolve("world/berlin-lor-districts.geojson.gz")))) {
             for (JsonNode feature : JSON.readTree(in).path("features")) {
                 String id = "district/" + feature.at("/properties/id").asText();
-                world.put(id, site(id, GeometryCodec.readGeoJson(feature.path("geometry")).toText()));
+                world.put(
+                        id,
+                        site(
+                                id,
+                                GeometryCodec.readGeoJson(feature.path("geometry"))
+                                        .toText()));
             }
         }
         Path masterData = data.resolve("sensors/berlin-verkehrsdetektion/Stammdaten_2022_07_20.csv");
@@ -271,7 +279,8 @@ class AggregatesIT {
                 Austin.districts(austin.resolve("council-districts.geojson.gz")));
         database.sql("CREATE TABLE bus (id text PRIMARY KEY, at geometry)");
         Map<String, List<String[]>> byHour = Austin.day(austin).stream()
-                .collect(Collectors.groupingBy(row -> row[1].substring(0, 13), LinkedHashMap::new, Collectors.toList()));
+                .collect(
+                        Collectors.groupingBy(row -> row[1].substring(0, 13), LinkedHashMap::new, Collectors.toList()));
         int hour = 0;
         for (List<String[]> fixes : byHour.values()) {
             Map<String, String> last = new LinkedHashMap<>();
@@ -279,8 +288,8 @@ class AggregatesIT {
             for (String[] fix : fixes) {
                 String point = "POINT (" + fix[6] + " " + fix[5] + ")";
                 last.put(fix[0], "('%s', '%s')".formatted(fix[0], point));
-                acknowledgements.add(gateway.publishAsync(
-                        MqttPackets.message("buses", AT_LEAST_ONCE, "{}", "entity", "bus/" + fix[0], "location", point)));
+                acknowledgements.add(gateway.publishAsync(MqttPackets.message(
+                        "buses", AT_LEAST_ONCE, "{}", "entity", "bus/" + fix[0], "location", point)));
             }
             acknowledgements.forEach(CompletableFuture::join);
             database.sql("INSERT INTO bus VALUES " + String.join(",", last.values())

@@ -176,7 +176,11 @@ class NamedSubscriptionIT {
         MqttTestClient reader = stack.client(secured.port(), "refused-reader");
         MqttTestClient client = stack.client(open.port(), "refused");
 
-        assertThat(List.of("$hereabouts/events/#", "$hereabouts/#", IN + "paris/$hereabouts/events/#"))
+        assertThat(List.of(
+                        "$hereabouts/events/#",
+                        "$hereabouts/aggregates/#",
+                        "$hereabouts/#",
+                        IN + "paris/$hereabouts/events/#"))
                 .map(filter -> FieldStack.subscribe(reader, filter).code())
                 .containsOnly(0x87);
         assertThat(FieldStack.subscribe(client, IN + "depot/enter/$hereabouts/#")

@@ -45,7 +45,11 @@ public record Aggregate(AggregateRule rule, Set<String> places, @Nullable Member
                 payload.put(field.name(), value);
             }
         }
-        payload.put("members", membership == null ? contributions.size() : membership.membersOf(place).size());
+        payload.put(
+                "members",
+                membership == null
+                        ? contributions.size()
+                        : membership.membersOf(place).size());
         payload.put("reporting", reporting.size());
         long newest = reporting.stream().mapToLong(Contribution::getTime).max().orElse(0);
         return new Result(payload.toString(), reporting.stream().anyMatch(Contribution::getReplayed) ? newest : null);

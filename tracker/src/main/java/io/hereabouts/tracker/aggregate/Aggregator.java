@@ -49,7 +49,7 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
     private volatile @Nullable String problem;
 
     /** Whether Kafka is known to have no results that would have to be cleared. */
-    private boolean hasNeverRun;
+    private boolean hasNoStoredResults;
 
     /** @param trackerSettings the Kafka Streams properties of the tracker, on which those of this application build */
     public Aggregator(
@@ -94,7 +94,8 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
     public void reconcile() throws InterruptedException {
         if (streams != null && streams.state() == KafkaStreams.State.ERROR) {
             close();
-        } else if (streams == null && !(hasNeverRun && aggregates.get().resolved().isEmpty())) {
+        } else if (streams == null
+                && !(hasNoStoredResults && aggregates.get().resolved().isEmpty())) {
             try {
                 start();
             } catch (ExecutionException | KafkaException | IllegalStateException e) {
@@ -110,8 +111,9 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
         String changelog = topics.aggregatorGroup() + "-" + ResultProcessor.RESULTS + "-changelog";
         int partitions;
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            hasNeverRun = aggregates.get().resolved().isEmpty() && admin.partitionsOf(changelog).isEmpty();
-            if (hasNeverRun) {
+            hasNoStoredResults = aggregates.get().resolved().isEmpty()
+                    && admin.partitionsOf(changelog).isEmpty();
+            if (hasNoStoredResults) {
                 problem = null;
                 return;
             }
@@ -119,8 +121,8 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
                     .orElseThrow(() -> new IllegalStateException("Kafka topic " + topics.contributions()
                             + " is missing; create it with 'hereabouts topics init'"));
             // Kafka Streams would create the changelog too, but gives up if a topic policy refuses its tuning.
-            var unused = admin.create(List.of(
-                    new TopicSpec(changelog, partitions, topics.trackerChangelog().settings())));
+            var unused = admin.create(List.of(new TopicSpec(
+                    changelog, partitions, topics.trackerChangelog().settings())));
         }
         streams = new KafkaStreams(topology(partitions), settings);
         streams.setUncaughtExceptionHandler(cause -> {

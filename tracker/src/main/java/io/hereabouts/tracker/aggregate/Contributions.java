@@ -92,7 +92,8 @@ public final class Contributions {
         }
         // The expiry is remembered, because the uptime is unknown for a moment after a task has started.
         SentContribution before = sent.get(rule.name());
-        long expiredUntil = (before != null && before.getMaxAge() == rule.maxAgeMillis()) ? before.getExpiredUntil() : 0;
+        long expiredUntil =
+                (before != null && before.getMaxAge() == rule.maxAgeMillis()) ? before.getExpiredUntil() : 0;
         List<Latest> recent = new ArrayList<>();
         for (Latest payload : member.payloads()) {
             if (payload.arrival > expiredUntil && rule.topic().matches(payload.stored.getTopic())) {
@@ -111,12 +112,17 @@ public final class Contributions {
 
     /** Takes the verdict of the filter, and each value, from the newest payload that has one. */
     private Contribution evaluate(AggregateRule rule, List<Latest> recent) {
-        recent.sort(Comparator.comparingLong((Latest payload) -> payload.stored.getTime()).reversed());
+        recent.sort(Comparator.comparingLong((Latest payload) -> payload.stored.getTime())
+                .reversed());
+        // The properties are read first, because CEL would turn an outage of the world model into a missing value.
+        Map<String, String> properties = (rule.readsProperties() && !recent.isEmpty()) ? member.properties() : Map.of();
         Map<Latest, ContentFilter.Input> parsed = new HashMap<>();
-        Function<Latest, ContentFilter.Input> input = payload -> parsed.computeIfAbsent(payload, this::inputOf);
+        Function<Latest, ContentFilter.Input> input =
+                payload -> parsed.computeIfAbsent(payload, absent -> inputOf(absent, properties));
         ContentFilter filter = rule.filter();
         boolean passes = recent.stream()
-                .map(payload -> filter == null ? Verdict.TRUE : input.apply(payload).test(filter))
+                .map(payload ->
+                        filter == null ? Verdict.TRUE : input.apply(payload).test(filter))
                 .filter(verdict -> verdict != Verdict.FAILED)
                 .findFirst()
                 .filter(Verdict.TRUE::equals)
@@ -137,12 +143,13 @@ public final class Contributions {
             }
             values.addAll(List.of(value, weight));
         }
-        return new Contribution(rule.digest(), true, isReplayed, recent.get(0).stored.getTime(), values);
+        return new Contribution(
+                rule.digest(), true, isReplayed, recent.get(0).stored.getTime(), values);
     }
 
-    private ContentFilter.Input inputOf(Latest payload) {
+    private ContentFilter.Input inputOf(Latest payload, Map<String, String> properties) {
         ByteBuffer bytes = Objects.requireNonNullElse(payload.stored.getPayload(), ByteBuffer.allocate(0));
-        return new ContentFilter.Input(payload.stored.getTopic(), entity, member::properties, bytes);
+        return new ContentFilter.Input(payload.stored.getTopic(), entity, properties, bytes);
     }
 
     private void replace(String rule, @Nullable SentContribution after) {
@@ -155,7 +162,9 @@ public final class Contributions {
             before.getPlaces().forEach(place -> records.put(key(place, rule, entity), null));
         }
         if (after != null) {
-            after.getPlaces().forEach(place -> records.put(key(place, rule, entity), after.getValue().array()));
+            after.getPlaces()
+                    .forEach(place -> records.put(
+                            key(place, rule, entity), after.getValue().array()));
         }
     }
 

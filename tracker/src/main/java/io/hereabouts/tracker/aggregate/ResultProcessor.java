@@ -48,7 +48,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     private static final long FIRST_RESULT_MILLIS = 3_000;
 
     /** How long a result waits for contributions that were computed for another version of its rule. */
-    private static final long RULE_CHANGE_MILLIS = 60_000;
+    private static final long RULE_CHANGE_MILLIS = 120_000;
 
     private static final Result CLEARED = new Result("", null);
 
@@ -60,10 +60,14 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     private final Map<String, Long> due = new LinkedHashMap<>();
 
     private final Map<String, Long> computedAt = new HashMap<>();
+
+    /** Since when each result has had contributions for another version of its rule. */
+    private final Map<String, Long> mixedSince = new HashMap<>();
+
     private KeyValueStore<String, ValueAndTimestamp<byte[]>> contributions;
     private KeyValueStore<String, ValueAndTimestamp<String>> results;
-    private @Nullable Aggregates reviewed;
-    private long reviewedAt;
+    private @Nullable Aggregates lastMarked;
+    private long lastMarkedAt;
 
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
     ResultProcessor(Supplier<Aggregates> current, int partitions, UserPropertyNames names) {
@@ -77,7 +81,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         super.init(context);
         contributions = context.getStateStore(CONTRIBUTIONS);
         results = context.getStateStore(RESULTS);
-        reviewed = null;
+        lastMarked = null;
         context.schedule(INTERVAL, PunctuationType.WALL_CLOCK_TIME, this::punctuate);
     }
 
@@ -104,7 +108,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
 
     private void punctuate(long now) {
         Aggregates aggregates = current.get();
-        if (!aggregates.equals(reviewed) || now < reviewedAt) {
+        if (!aggregates.equals(lastMarked) || now < lastMarkedAt) {
             markAll(aggregates, now);
         }
         List<String> ready = due.entrySet().stream()
@@ -120,12 +124,14 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
 
     /** Marks the places of this partition, and those that have had a result, after the rules or places have changed. */
     private void markAll(Aggregates aggregates, long now) {
-        reviewed = aggregates;
-        reviewedAt = now;
-        due.clear();
+        lastMarked = aggregates;
+        lastMarkedAt = now;
+        // The interval may have become shorter, or the clock may have been set back.
+        due.values().removeIf(time -> time > now + FIRST_RESULT_MILLIS);
         aggregates.resolved().forEach((name, aggregate) -> aggregate.places().stream()
                 .map(place -> ContributionKeys.ofResult(place, name))
-                .filter(key -> ContributionKeys.partitionOf(key, partitions) == context().taskId().partition())
+                .filter(key -> ContributionKeys.partitionOf(key, partitions)
+                        == context().taskId().partition())
                 .forEach(this::mark));
         try (var all = results.all()) {
             all.forEachRemaining(entry -> mark(entry.key));
@@ -138,6 +144,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         Aggregate aggregate = aggregates.resolved().get(rule);
         if (aggregate == null || !aggregate.places().contains(place)) {
             computedAt.remove(key);
+            mixedSince.remove(key);
             if ((aggregate != null || aggregates.hasRemoved(rule)) && results.get(key) != null) {
                 results.delete(key);
                 publish(place, rule, CLEARED, now);
@@ -146,7 +153,9 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
         List<Contribution> all = read(key, aggregate);
         int digest = aggregate.rule().digest();
-        if (all.removeIf(each -> each.getDigest() != digest) && now - reviewedAt < RULE_CHANGE_MILLIS) {
+        if (!all.removeIf(each -> each.getDigest() != digest)) {
+            mixedSince.remove(key);
+        } else if (now - mixedSince.computeIfAbsent(key, first -> now) < RULE_CHANGE_MILLIS) {
             due.put(key, now + 1_000);
             return;
         }

@@ -61,6 +61,9 @@ public final class EntityAlarms {
     private final Map<String, AlarmTrack> tracks = new LinkedHashMap<>();
     private boolean changed;
 
+    /** The topic name whose alarms end, because its aggregate has no result any more. */
+    private @Nullable String removedTopic;
+
     /**
      * Creates a working copy of the stored alarms, and clears those whose rule or geofence has been removed.
      *
@@ -94,6 +97,12 @@ public final class EntityAlarms {
     }
 
     /** Applies changes of rules and geofences to the live alarms of a track, and to those of its newest span. */
+    /** Clears the alarms that messages on a topic name have raised, and drops those that are pending. */
+    public void removeTopic(String topic) {
+        removedTopic = topic;
+        reconcile(TrackerEvent.REMOVED);
+    }
+
     private AlarmTrack afterChange(AlarmTrack track, String reason) {
         String rule = track.getRule();
         if (track.getAlarms().isEmpty() && newestReplayed(track).isEmpty()) {
@@ -335,7 +344,9 @@ public final class EntityAlarms {
                 ? null
                 : visits.stream().map(CollectionVisit::getGeofence).collect(Collectors.toSet());
         for (OpenAlarm each : alarms) {
-            if (alarm == null || !isDefinedBy(alarm.rule(), each)) {
+            if (alarm == null
+                    || !isDefinedBy(alarm.rule(), each)
+                    || each.getTopic().equals(removedTopic)) {
                 open.close(each, TrackerEvent.REMOVED, null);
             } else if (inside != null && !inside.contains(each.getGeofence())) {
                 boolean exists = rules.propertiesOf(each.getCollection(), each.getGeofence()) != null;

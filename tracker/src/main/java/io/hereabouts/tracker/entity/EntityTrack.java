@@ -1,8 +1,5 @@
 package io.hereabouts.tracker.entity;
 
-import java.util.Map;
-import io.hereabouts.schemas.avro.LiveTopic;
-import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Location;
@@ -10,12 +7,15 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.Whereabouts;
 import io.hereabouts.tracker.alarm.WorldEntities;
@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +146,7 @@ public final class EntityTrack {
             silence.forget(report.topic());
         }
         if (report.clearsResult()) {
+            alarms.removeTopic(report.topic());
             return Outcome.APPLIED;
         }
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
@@ -374,9 +376,13 @@ public final class EntityTrack {
         return isHeard() || !silence.silentRules().isEmpty();
     }
 
-    /** Returns whether a silence rule watches the entity as one of its {@code entities}. */
-    public boolean isWatchedMember() {
-        return silence.isWatchedMember();
+    /**
+     * Returns whether the state may be deleted after {@code tracker.retention}. A member of a silence rule would join
+     * that rule again, and be reported again. An unchanged result of an aggregate would not be published again.
+     */
+    public boolean mayExpire() {
+        return !silence.isWatchedMember()
+                && payloads.stream().noneMatch(payload -> TrackerTopics.isAggregate(payload.getTopic()));
     }
 
     public boolean hasChanged() {

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.geofence;
 
-import java.util.Set;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.geofence.Area;
@@ -21,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;

@@ -55,7 +55,8 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
         }
         addLocation(payload, fix);
         new TreeMap<>(visit.getProperties()).forEach(payload.putObject("properties")::put);
-        String topic = TrackerTopics.EVENTS + collection + "/" + event + "/" + TrackerTopics.escape(visit.getGeofence());
+        String topic =
+                TrackerTopics.EVENTS + collection + "/" + event + "/" + TrackerTopics.escape(visit.getGeofence());
         return new TrackerEvent(event.toString(), topic, time, fix, payload);
     }
 

@@ -41,7 +41,8 @@ record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms, List<St
     }
 
     @Override
-    public Neighborhoods.Members<GeofenceCollection> load(WorldModel world, Resolution resolution, Neighborhoods.Update<GeofenceCollection> update)
+    public Neighborhoods.Members<GeofenceCollection> load(
+            WorldModel world, Resolution resolution, Neighborhoods.Update<GeofenceCollection> update)
             throws WorldUnavailableException {
         List<Member> members = new ArrayList<>();
         List<PhysicalEntity> firstOmitted = new ArrayList<>();

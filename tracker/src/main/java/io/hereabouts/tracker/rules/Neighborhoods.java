@@ -143,7 +143,8 @@ final class Neighborhoods<T> {
         return true;
     }
 
-    private Attempt<T> resolve(String name, Definition<T> definition, @Nullable Attempt<T> last, List<WorldChange> changes, int free)
+    private Attempt<T> resolve(
+            String name, Definition<T> definition, @Nullable Attempt<T> last, List<WorldChange> changes, int free)
             throws WorldUnavailableException {
         try {
             Resolution resolution = world.resolve(definition.descriptor());
@@ -151,9 +152,10 @@ final class Neighborhoods<T> {
                 throw UnresolvableException.tooManyTogether(
                         resolution.selected().size(), free);
             }
-            T before = (last != null && last.failure == null && last.members != null && last.definition.equals(definition))
-                    ? last.members.value
-                    : null;
+            T before =
+                    (last != null && last.failure == null && last.members != null && last.definition.equals(definition))
+                            ? last.members.value
+                            : null;
             Members<T> members = definition.load(world, resolution, new Update<>(before, changes, free));
             String problem = members.warning;
             if (resolution.selected().isEmpty()) {

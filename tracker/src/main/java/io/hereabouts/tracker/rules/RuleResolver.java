@@ -1,18 +1,15 @@
 package io.hereabouts.tracker.rules;
 
-import io.hereabouts.world.Membership;
-import io.hereabouts.world.UnresolvableException;
-import io.hereabouts.rules.event.AggregateRule;
-import io.hereabouts.tracker.aggregate.Aggregate;
-import io.hereabouts.tracker.aggregate.Aggregates;
-import io.hereabouts.tracker.rules.Neighborhoods.Update;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.tracker.aggregate.Aggregate;
+import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
 import io.hereabouts.tracker.alarm.WorldEntities;
 import io.hereabouts.tracker.geofence.CollectionRules;
@@ -21,7 +18,10 @@ import io.hereabouts.tracker.geofence.MovingEntities;
 import io.hereabouts.tracker.geofence.MovingGeofences;
 import io.hereabouts.tracker.rules.Neighborhoods.Definition;
 import io.hereabouts.tracker.rules.Neighborhoods.Members;
+import io.hereabouts.tracker.rules.Neighborhoods.Update;
+import io.hereabouts.world.Membership;
 import io.hereabouts.world.Resolution;
+import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldChange;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
@@ -163,7 +163,12 @@ public final class RuleResolver {
         changes.forEach(change -> worldVersion = change.version());
         updateProblems(moving, document, aggregates);
         rules = new ResolvedRules(
-                new CollectionRules(document, geofences, moving), members, new Aggregates(document, aggregates), alarmsOf(document, before), entities, epoch);
+                new CollectionRules(document, geofences, moving),
+                members,
+                new Aggregates(document, aggregates),
+                alarmsOf(document, before),
+                entities,
+                epoch);
         return true;
     }
 

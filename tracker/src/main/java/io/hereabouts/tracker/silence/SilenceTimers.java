@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.silence;
 
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.SilenceRule;
@@ -8,6 +7,7 @@ import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;

@@ -68,13 +68,12 @@ class AggregatesTest {
         tracker.addSite("garage/1", "POINT (0.2 1.5)");
         tracker.addSite("garage/2", "POINT (0.4 1.5)");
         Properties settings = new Properties();
-        settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("aggregator").toString());
+        settings.put(
+                StreamsConfig.STATE_DIR_CONFIG, directory.resolve("aggregator").toString());
         Aggregator application = new Aggregator(
-                KafkaConnection.to("unused:1"),
-                TOPICS,
-                UserPropertyNames.DEFAULT,
-                settings,
-                () -> tracker.resolver.rules().aggregates());
+                KafkaConnection.to("unused:1"), TOPICS, UserPropertyNames.DEFAULT, settings, () -> tracker.resolver
+                        .rules()
+                        .aggregates());
         aggregator = new TopologyTestDriver(application.topology(1), settings, Instant.ofEpochMilli(tracker.now()));
     }
 
@@ -129,7 +128,8 @@ class AggregatesTest {
         assertThat(results()).containsEntry("district/west", "{free:410,members:2,reporting:2}");
 
         tracker.publish(
-                "garage/2", TrackerDriver.dated(tracker.message("parking/state", "{\"free\": 7}"), tracker.now() - 60_000));
+                "garage/2",
+                TrackerDriver.dated(tracker.message("parking/state", "{\"free\": 7}"), tracker.now() - 60_000));
         tracker.failOver();
         pass(10);
         assertThat(published).hasSize(3);
@@ -154,8 +154,9 @@ class AggregatesTest {
     @Test
     void shouldComputeEachOperationForTheMembersThatPassTheFilter() throws Exception {
         tracker.addSite("garage/3", "POINT (0.6 1.5)");
-        tracker.useRules(PARKING
-                + """
+        tracker.useRules(
+                PARKING
+                        + """
                       low: {min: payload.free}
                       high: {max: payload.free}
                       mean: {mean: payload.free, weight: payload.size}
@@ -168,7 +169,8 @@ class AggregatesTest {
         report("garage/3", "{\"free\": -1, \"size\": 1, \"open\": true}");
 
         assertThat(results())
-                .containsEntry("district/west", "{free:30,low:10,high:20,mean:12.5,open:1,gold:2,members:3,reporting:2}");
+                .containsEntry(
+                        "district/west", "{free:30,low:10,high:20,mean:12.5,open:1,gold:2,members:3,reporting:2}");
     }
 
     @Test
@@ -252,9 +254,7 @@ class AggregatesTest {
         pass(10);
         long time = tracker.now() - Duration.ofDays(400).toMillis();
 
-        tracker.publish(
-                "garage/1",
-                tracker.replayed(0.2, 1.5, time).setPayload(UTF_8.encode("{\"free\": 5}")));
+        tracker.publish("garage/1", tracker.replayed(0.2, 1.5, time).setPayload(UTF_8.encode("{\"free\": 5}")));
 
         assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
         Publication result = published.get(published.size() - 1);
@@ -266,7 +266,7 @@ class AggregatesTest {
     }
 
     @Test
-    void shouldRaiseAnAlarmOnAResult() throws Exception {
+    void shouldRaiseAnAlarmOnAResultAndClearItWithItsPlace() throws Exception {
         tracker.useRules(PARKING
                 + "alarms:\n  full: {topic: '$hereabouts/aggregates/parking/#', raise: payload.free < 3, for: 20}");
         report("garage/1", "{\"free\": 2}");
@@ -274,6 +274,9 @@ class AggregatesTest {
         pass(40);
 
         assertThat(tracker.eventTopics()).containsExactly("full/raised");
+        tracker.change(ChangeSet.delete(List.of(EntityId.of("district/west"))));
+        pass(10);
+        assertThat(tracker.eventTopics()).containsExactly("full/cleared");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.hereabouts.model.neighborhood;
 
-import java.util.function.UnaryOperator;
 import io.hereabouts.model.entity.EntityId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The definition of a neighborhood: a list of stages that select entities, and the stages whose results make up the
@@ -70,7 +70,8 @@ public record NeighborhoodDescriptor(List<Stage> stages, List<Integer> select) {
                 .map(stage -> new Stage(
                         stage.references().stream()
                                 .map(reference -> reference instanceof Reference.ToEntity entity
-                                        ? new Reference.ToEntity(EntityId.of(replace.apply(entity.id().value())))
+                                        ? new Reference.ToEntity(EntityId.of(
+                                                replace.apply(entity.id().value())))
                                         : reference)
                                 .toList(),
                         stage.from(),

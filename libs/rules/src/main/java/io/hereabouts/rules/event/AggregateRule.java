@@ -35,6 +35,8 @@ public record AggregateRule(
         long maxAgeMillis,
         long everyMillis) {
 
+    public static final int MAX_RULES = 20;
+
     private static final int MAX_FIELDS = 16;
     private static final int MAX_TOTAL_PASSES = 256;
     private static final double DEFAULT_MAX_AGE_SECONDS = 3_600;
@@ -77,13 +79,13 @@ public record AggregateRule(
         } else if (!fixedCollections.contains(collection)) {
             entry.problem("collection", "expected the name of a collection with fixed geofences in these rules");
         }
-        if (members.filter(all -> all.equals(all.replaceInReferences(id -> id.replace("{id}", "x")))).isPresent()) {
+        if (members.filter(all -> all.equals(all.replaceInReferences(id -> id.replace("{id}", "x"))))
+                .isPresent()) {
             entry.problem("members", "expected '{id}' among the references, which stands for the place");
         }
         List<Field> fields = new ArrayList<>();
-        entry.limitSize("fields", MAX_FIELDS)
-                .objectsByName("fields")
-                .forEach((field, written) -> field(field, written).ifPresent(fields::add));
+        entry.limitSize("fields", MAX_FIELDS).objectsByName("fields").forEach((field, written) -> field(field, written)
+                .ifPresent(fields::add));
         var rule = new AggregateRule(
                 name,
                 places.orElse(null),
@@ -100,12 +102,14 @@ public record AggregateRule(
 
     private static long millis(StrictObject entry, String key, int min, double defaultSeconds) {
         return Math.round(1_000
-                * entry.parsed(key, text -> RuleKeys.number(text, min, "seconds")).orElse(defaultSeconds));
+                * entry.parsed(key, text -> RuleKeys.number(text, min, "seconds"))
+                        .orElse(defaultSeconds));
     }
 
     private static Optional<Field> field(String name, StrictObject written) {
-        List<Operation> operations =
-                Stream.of(Operation.values()).filter(each -> written.has(each.key())).toList();
+        List<Operation> operations = Stream.of(Operation.values())
+                .filter(each -> written.has(each.key()))
+                .toList();
         StateNumber weight = written.parsed("weight", StateNumber::new).orElse(null);
         written.refuseUnknownKeys();
         if (name.equals("members") || name.equals("reporting")) {
@@ -119,14 +123,17 @@ public record AggregateRule(
         if (weight != null && operation != Operation.MEAN) {
             written.problem("weight", "applies only to a mean");
         }
-        return written.parsed(operation.key(), StateNumber::new).map(value -> new Field(name, operation, value, weight));
+        return written.parsed(operation.key(), StateNumber::new)
+                .map(value -> new Field(name, operation, value, weight));
     }
 
     /** Records a problem in the document if its aggregates together can take too much work for one message. */
     public static void checkTotalCost(List<AggregateRule> rules, StrictObject document) {
         long passes = rules.stream()
                 .mapToLong(rule -> (rule.filter == null ? 0 : rule.filter.passes())
-                        + rule.numbers().mapToLong(number -> Math.max(1, number.passes())).sum())
+                        + rule.numbers()
+                                .mapToLong(number -> Math.max(1, number.passes()))
+                                .sum())
                 .sum();
         if (passes > MAX_TOTAL_PASSES) {
             document.problem(
@@ -147,7 +154,10 @@ public record AggregateRule(
 
     /** Returns a hash of the keys on which a member's values depend. It is the same in every process. */
     public int digest() {
-        return (topic + "\0" + filter + "\0" + fields.stream().map(field -> field.value + "\0" + field.weight).toList())
+        return (topic + "\0" + filter + "\0"
+                        + fields.stream()
+                                .map(field -> field.value + "\0" + field.weight)
+                                .toList())
                 .hashCode();
     }
 }

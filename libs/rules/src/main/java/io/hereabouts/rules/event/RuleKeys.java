@@ -1,11 +1,11 @@
 package io.hereabouts.rules.event;
 
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

@@ -1,10 +1,5 @@
 package io.hereabouts.runtime.publish;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.nio.charset.StandardCharsets;
-import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.EntityPoints;
@@ -20,14 +15,19 @@ import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
@@ -62,7 +62,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private record Written(byte[] key, Publication publication, SourcePosition at) {}
 
     /** The publications with RETAIN that the next {@link #flush} must retain. */
-    private final Queue<Written> unretained = new ConcurrentLinkedQueue<>();
+    private final Queue<Written> toRetain = new ConcurrentLinkedQueue<>();
 
     private final Started started;
     private final Producer<byte[], byte[]> producer;
@@ -238,7 +238,7 @@ public final class KafkaPublicationSink implements PublicationSink {
                     new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
                     (metadata, e) -> {
                         if (e == null && publication.getRetain()) {
-                            unretained.add(new Written(
+                            toRetain.add(new Written(
                                     key, publication, new SourcePosition(generation, partition, metadata.offset())));
                         }
                         completed(e);
@@ -293,7 +293,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         }
         permits.acquire(inFlight);
         permits.release(inFlight);
-        if (!unretained.isEmpty()) {
+        if (!toRetain.isEmpty()) {
             retain();
         }
         throwIfFailed();
@@ -303,13 +303,17 @@ public final class KafkaPublicationSink implements PublicationSink {
     private void retain() throws InterruptedException {
         try {
             int partitions = producer.partitionsFor(topics.retained()).size();
-            for (Written each = unretained.poll(); each != null; each = unretained.poll()) {
+            for (Written each = toRetain.poll(); each != null; each = toRetain.poll()) {
                 Publication message = each.publication;
                 byte[] key = new RetainedKey(message.getTopic(), new String(each.key, StandardCharsets.UTF_8)).bytes();
                 byte[] value = message.getPayload().hasRemaining() ? Framing.encode(message) : null;
                 var unused = producer.send(
                         new ProducerRecord<>(
-                                topics.retained(), Partitions.partitionOf(key, partitions), key, value, each.at.headers()),
+                                topics.retained(),
+                                Partitions.partitionOf(key, partitions),
+                                key,
+                                value,
+                                each.at.headers()),
                         (metadata, e) -> failure.compareAndSet(null, e));
             }
             producer.flush();
