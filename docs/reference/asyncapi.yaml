@@ -439,7 +439,7 @@ components:
       properties:
         entity: {type: string, description: 'The id of the entity that the message is about, such as `detector/62`.'}
         location: {type: string, description: 'The location of the entity or, without `entity`, of the client.'}
-        geofence: {type: string, description: The area in which subscribers must be.}
+        geofence: {type: string, description: "The area in which subscribers must be, such as `ENTITY (district/08)`."}
         event-time:
           type: string
           format: date-time

@@ -29,8 +29,8 @@ final class PlaceOptions {
             names = "--geofence",
             paramLabel = "FENCE",
             description = "area in which the subscribers (pub) or the publishers (sub, sink) must be: WKT, GeoJSON,"
-                    + " 'CIRCLE (lon lat, meters)', 'AROUND (meters)', 'ENVELOPE (west, east, north, south)', or the"
-                    + " name of a file that contains a geofence; sub and sink also accept 'ENTITY (id)' and"
+                    + " 'CIRCLE (lon lat, meters)', 'AROUND (meters)', 'ENVELOPE (west, east, north, south)',"
+                    + " 'ENTITY (id)', or the name of a file that contains a geofence; sub and sink also accept"
                     + " 'AROUND (id, meters)'")
     private @Nullable String geofence;
 
@@ -58,12 +58,12 @@ final class PlaceOptions {
     }
 
     /**
-     * Returns the validated geofence for a PUBLISH, which must not be {@code ENTITY}, and needs {@code --location} if
-     * it is {@code AROUND}. Returns empty if the option is not given.
+     * Returns the validated geofence for a PUBLISH, which needs {@code --location} if it is {@code AROUND}.
+     * Returns empty if the option is not given.
      */
     Optional<String> messageGeofence() throws InputException {
         Optional<String> text = geofence();
-        if (text.isPresent()) {
+        if (text.isPresent() && MessageFences.entityIn(text.get()).isEmpty()) {
             InputException.checked("--geofence: ", () -> MessageFences.read(text.get()));
         }
         if (lacksCenter()) {

@@ -48,7 +48,8 @@ public final class LiveApi {
             @Nullable Integer qos,
             boolean retain,
             @Nullable String entity,
-            @Nullable String location) {}
+            @Nullable String location,
+            @Nullable String geofence) {}
 
     private final ConsoleConfig config;
     private final Shares clients;
@@ -78,7 +79,7 @@ public final class LiveApi {
                 .build();
         LiveBuffer buffer = new LiveBuffer(config.names());
         try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
-            connection.connect(properties(null, asked.location())
+            connection.connect(properties(null, asked.location(), null)
                     .extend()
                     .add(config.names().eventTime(), EventTimeProperty.ALWAYS)
                     .build());
@@ -114,7 +115,7 @@ public final class LiveApi {
                 .payload(Objects.requireNonNullElse(asked.payload(), "").getBytes(UTF_8))
                 .qos(qos(qos))
                 .retain(asked.retain())
-                .userProperties(properties(asked.entity(), asked.location()))
+                .userProperties(properties(asked.entity(), asked.location(), asked.geofence()))
                 .build();
         try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
             connection.connect(Mqtt5UserProperties.of());
@@ -123,8 +124,9 @@ public final class LiveApi {
         return null;
     }
 
-    /** Returns the entity and the location as user properties. An invalid value causes an error that names it. */
-    private Mqtt5UserProperties properties(@Nullable String entity, @Nullable String location) {
+    /** Returns the user properties of a message. An invalid value causes an error that names it. */
+    private Mqtt5UserProperties properties(
+            @Nullable String entity, @Nullable String location, @Nullable String geofence) {
         var properties = Mqtt5UserProperties.builder();
         if (entity != null) {
             Request.parsed(
@@ -136,6 +138,12 @@ public final class LiveApi {
             Request.parsed("location", () -> {
                 GeofenceCodec.readLocation(location);
                 return properties.add(config.names().location(), location);
+            });
+        }
+        if (geofence != null) {
+            Request.parsed("geofence", () -> {
+                GeofenceCodec.readSent(geofence);
+                return properties.add(config.names().geofence(), geofence);
             });
         }
         return properties.build();

@@ -337,7 +337,17 @@ public final class Connections implements AutoCloseable {
         var quota = new PublishQuota(openQuota(client), config.names());
         var publisher = publishing.backpressure().open(client.chargedUser());
         PublishIntake publishes = new InboundPublishes(
-                client, transport, publisher, reader, publishing, received, location, quota, derived, refusals);
+                client,
+                transport,
+                publisher,
+                reader,
+                publishing,
+                received,
+                location,
+                quota,
+                derived,
+                subscriptions.areas(),
+                refusals);
         if (client.isFieldEdge()) {
             publishes = new UplinkIntake(
                     client, transport, publishes, fieldEdges.orElseThrow(), publishing, security, quota, refusals);

@@ -2,13 +2,17 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.connection.DerivedPublications.Progress;
 import io.hereabouts.bridge.connection.PublicationReader.Authorized;
+import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.subscription.EntityAreas;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
@@ -17,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the PUBLISH packets of one connection, and writes them to Kafka. Called on the connection's event loop. While
  * {@link DerivedPublications} works on a message, it uses this object from its own threads, and later messages wait.
+ * They also wait while the area of an {@code ENTITY} geofence is looked up.
  */
 final class InboundPublishes implements PublishIntake {
 
@@ -47,6 +53,7 @@ final class InboundPublishes implements PublishIntake {
     private final Transport transport;
     private final Backpressure.Publisher publisher;
     private final DerivedPublications derived;
+    private final EntityAreas areas;
 
     /** Completes when all messages so far, and the publications derived from them, have been passed to the producer. */
     private CompletableFuture<Void> sent = DONE;
@@ -64,6 +71,7 @@ final class InboundPublishes implements PublishIntake {
             ConnectionLocation location,
             PublishQuota quota,
             DerivedPublications derived,
+            EntityAreas areas,
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
@@ -74,6 +82,7 @@ final class InboundPublishes implements PublishIntake {
         this.location = location;
         this.quota = quota;
         this.derived = derived;
+        this.areas = areas;
         this.refusals = refusals;
     }
 
@@ -91,7 +100,7 @@ final class InboundPublishes implements PublishIntake {
         // Only the last packets of a closed connection ignore the pause. Their session may be gone when their turn
         // comes, so a packet id of QoS 2 can no longer be recorded. The client has no acknowledgement, and resends.
         if (message.qos() == 2) {
-            return CompletableFuture.failedFuture(new CancellationException("the connection has closed"));
+            return closed();
         }
         CompletableFuture<Progress> later = sent.thenApply(done -> process(packetId, message));
         sent = later.thenCompose(Progress::sent);
@@ -113,19 +122,24 @@ final class InboundPublishes implements PublishIntake {
                 return new Progress(DONE, earlier.isPresent() ? earlier.get() : reportLocation(message));
             }
             PublishRule.Match rule = reader.matchRule(client, message);
-            CompletableFuture<Void> stored = earlier.isPresent() ? earlier.get() : publish(packetId, message, rule);
+            Progress own = earlier.isPresent() ? new Progress(DONE, earlier.get()) : publish(packetId, message, rule);
             // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
             return rule == null || !rule.derives()
-                    ? new Progress(DONE, stored)
+                    ? own
                     : derived.publish(client, transport, message, rule, quota, this::publishDerived)
-                            .after(stored);
-        } catch (RefusedException e) {
-            return new Progress(DONE, refuse(packetId, message.qos(), e));
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error("Failed to process a PUBLISH from client {}", client.id(), e);
-            return new Progress(
-                    DONE, refuse(packetId, message.qos(), new RefusedException(Reason.BUG, "internal error")));
+                            .after(own.stored());
+        } catch (RefusedException | RuntimeException | LinkageError e) {
+            return new Progress(DONE, refuse(packetId, message.qos(), toRefusal(e)));
         }
+    }
+
+    private RefusedException toRefusal(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof RefusedException refusal) {
+            return refusal;
+        }
+        LOG.error("Failed to process a PUBLISH from client {}", client.id(), failure);
+        return new RefusedException(Reason.BUG, "internal error");
     }
 
     /** Returns the write of the original PUBLISH if this one is a duplicate of QoS 2. */
@@ -137,15 +151,73 @@ final class InboundPublishes implements PublishIntake {
         return received.duplicate(packetId);
     }
 
-    private CompletableFuture<Void> publish(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule)
+    private Progress publish(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule)
             throws RefusedException {
         Authorized authorized = rule == null || rule.derives()
                 ? reader.applyRuleAndAuthorize(client, message, rule)
                 : quota.applyRule(message, () -> reader.applyRuleAndAuthorize(client, message, rule));
-        return place(authorized, publication -> {
+        Write write = publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
             return write(packetId, message, authorized.key(), publication);
-        });
+        };
+        Optional<Geofence.OfEntity> entity =
+                message.properties().first(reader.names().geofence()).flatMap(MessageFences::entityIn);
+        return entity.isEmpty() || (rule != null && rule.derives())
+                ? new Progress(DONE, place(authorized, /* area= */ null, write))
+                : publishTo(entity.get(), packetId, authorized, write);
+    }
+
+    /** Looks up the area of an entity, and then writes the message with that area, on the connection's event loop. */
+    private Progress publishTo(Geofence.OfEntity geofence, int packetId, Authorized authorized, Write write)
+            throws RefusedException {
+        reader.checkMayAddress(client, geofence);
+        int qos = authorized.message().qos();
+        Backpressure.Publisher turn = publishing.backpressure().open(client.chargedUser());
+        CompletableFuture<Progress> later = areas.of(geofence, client.id(), client.chargedUser())
+                .thenComposeAsync(area -> encodeAndAwaitTurn(area, authorized.message(), turn), transport.eventLoop())
+                .handleAsync(
+                        (area, failure) -> {
+                            try {
+                                if (qos == 2 && !transport.isOpen()) {
+                                    return new Progress(DONE, closed());
+                                }
+                                return new Progress(
+                                        DONE,
+                                        failure == null
+                                                ? place(authorized, area, write)
+                                                : refuse(packetId, qos, toRefusal(failure)));
+                            } catch (RefusedException | RuntimeException e) {
+                                return new Progress(DONE, refuse(packetId, qos, toRefusal(e)));
+                            } finally {
+                                turn.close();
+                            }
+                        },
+                        transport.eventLoop());
+        return new Progress(later.thenCompose(Progress::sent), later.thenCompose(Progress::stored));
+    }
+
+    /** Applies backpressure to the size of the record, which can be a thousand times that of the PUBLISH. */
+    private CompletableFuture<String> encodeAndAwaitTurn(
+            Polygons area, ApplicationMessage message, Backpressure.Publisher turn) {
+        String text;
+        try {
+            text = MessageFences.write(area);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(Reason.GEOFENCE, reader.names().geofence() + ": " + e.getMessage()));
+        }
+        long bytes = (long) text.length() + message.payload().remaining();
+        CompletableFuture<String> ready = new CompletableFuture<>();
+        if (turn.tryAcquire(bytes)) {
+            ready.complete(text);
+        } else {
+            turn.awaitTurn(bytes, () -> ready.complete(text));
+        }
+        return ready;
+    }
+
+    private static CompletableFuture<Void> closed() {
+        return CompletableFuture.failedFuture(new CancellationException("the connection has closed"));
     }
 
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
@@ -155,6 +227,7 @@ final class InboundPublishes implements PublishIntake {
         String key = authorized.key();
         return place(
                 authorized,
+                /* area= */ null,
                 publication ->
                         write(0, message, key, publishing.retainedIfItFits(client.chargedUser(), key, publication)));
     }
@@ -164,7 +237,8 @@ final class InboundPublishes implements PublishIntake {
     }
 
     /** Gives a message its location and writes it. If the location is that of the publisher, the client moves too. */
-    private CompletableFuture<Void> place(Authorized authorized, Write write) throws RefusedException {
+    private CompletableFuture<Void> place(Authorized authorized, @Nullable String area, Write write)
+            throws RefusedException {
         if (authorized.isReplayed()) {
             replayPermit = publishing.replayPermit();
         } else {
@@ -173,10 +247,10 @@ final class InboundPublishes implements PublishIntake {
         publishing.checkAvailable(authorized.message().qos());
         Optional<String> geofence =
                 authorized.message().properties().first(reader.names().geofence());
-        if (geofence.isPresent()) {
+        if (geofence.isPresent() && area == null) {
             quota.parseGeofence(geofence.get());
         }
-        Placement own = reader.placement(authorized);
+        Placement own = reader.placement(authorized, area);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
         CompletableFuture<Void> stored = write.of(publication);
         if (own.location() == null || !authorized.isAboutPublisher()) {

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param location where the message was published; null if unknown
  * @param byRule whether the location comes from a device rule
- * @param geofence the area in which subscribers must be, as the valid text that the client sent; null for none
+ * @param geofence the area in which subscribers must be, as valid text for the record; null for none
  */
 record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {
 
@@ -27,15 +28,22 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
      * Parses the location and the geofence in the user properties of a PUBLISH or a will.
      *
      * @param ofRule the location to use if the message has no user property {@code location}
+     * @param area the result of {@link MessageFences#write} if the geofence is {@code ENTITY}; otherwise null
      */
-    static Placement read(UserProperties properties, UserPropertyNames names, @Nullable ReportedLocation ofRule)
+    static Placement read(
+            UserProperties properties,
+            UserPropertyNames names,
+            @Nullable ReportedLocation ofRule,
+            @Nullable String area)
             throws RefusedException {
         ReportedLocation sent = location(properties, names);
         ReportedLocation location = sent == null ? ofRule : sent;
         OptionalLong time = eventTime(properties, names);
         String geofence = only(properties, names.geofence(), Reason.GEOFENCE);
         try {
-            if (geofence != null) {
+            if (area != null) {
+                geofence = area;
+            } else if (geofence != null) {
                 MessageFences.read(geofence);
             }
         } catch (IllegalArgumentException e) {
@@ -97,7 +105,10 @@ record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable 
         if (location != null) {
             return this;
         }
-        if (ofClient == null && geofence != null && MessageFences.read(geofence) instanceof Geofence.Around) {
+        if (ofClient == null
+                && geofence != null
+                && !AreaCodec.isText(geofence)
+                && MessageFences.read(geofence) instanceof Geofence.Around) {
             throw new RefusedException(
                     Reason.GEOFENCE,
                     "geofence: AROUND needs a location, and the client has none that applies to this message");

@@ -8,10 +8,12 @@ import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.text.Timestamps;
@@ -176,14 +178,27 @@ final class PublicationReader {
     /**
      * Parses the message's location and geofence from its user properties. Without the user property {@code location},
      * the message's device rule may supply the location.
+     *
+     * @param area see {@link Placement#read}
      */
-    Placement placement(Authorized authorized) throws RefusedException {
+    Placement placement(Authorized authorized, @Nullable String area) throws RefusedException {
         Placement placement = Placement.read(
-                authorized.message().properties(), names, authorized.ofRule().location());
+                authorized.message().properties(), names, authorized.ofRule().location(), area);
         if (placement.location() != null) {
             authorized.client().checkMayReportLocation();
         }
         return placement;
+    }
+
+    /**
+     * Refuses an {@code ENTITY} geofence unless the client may read the world model. Otherwise the client could trace
+     * the entity's outline by moving a subscriber of its own.
+     */
+    void checkMayAddress(Client client, Geofence.OfEntity geofence) throws RefusedException {
+        if (security.access().isPresent()
+                && !security.access().get().mayInspect(client.admission().orElseThrow(), geofence.id())) {
+            throw new RefusedException(Reason.NOT_AUTHORIZED, names.geofence() + ": ENTITY needs read-world");
+        }
     }
 
     /** Creates the Kafka record of a PUBLISH. Its publication id cannot be predicted from earlier ids. */
@@ -255,7 +270,8 @@ final class PublicationReader {
         PublishRule.Match rule = matchRule(client, will.message());
         Authorized authorized = authorize(client, will.message(), rule == null ? Metadata.NONE : rule.metadata());
         String key = authorized.key();
-        Publication publication = publishing.points().locate(key, recordAsReceived(authorized, placement(authorized)));
+        Publication publication =
+                publishing.points().locate(key, recordAsReceived(authorized, placement(authorized, null)));
         publishing.checkRetained(client.chargedUser(), key, publication);
         long bytes = ClientWill.bytes(publication, Framing.encode(publication).length);
         return new ClientWill(key, publication, will.delaySeconds(), bytes, client.storedAdmission());

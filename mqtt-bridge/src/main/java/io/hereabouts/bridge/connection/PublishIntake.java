@@ -21,7 +21,7 @@ public interface PublishIntake {
 
     /**
      * Returns a future that completes when the messages so far have been passed to the producer. That takes time only
-     * if a rule derives publications from one of them. The future never fails.
+     * if a rule derives publications from one of them, or its geofence is an entity. The future never fails.
      */
     default CompletableFuture<Void> sent() {
         return CompletableFuture.completedFuture(null);

@@ -7,6 +7,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,12 @@ public interface Transport {
      * @param written runs on the connection's event loop when the packets are written to the socket; may be null
      */
     void send(List<Outbound> packets, @Nullable Runnable written);
+
+    /** Returns the connection's event loop, which runs tasks even after the end of the connection. */
+    Executor eventLoop();
+
+    /** Returns whether the client can still be answered. Must be called on the connection's event loop. */
+    boolean isOpen();
 
     /** Closes the connection with a DISCONNECT, or with a CONNACK if the client still waits for one. */
     void disconnect(ReasonCode code, String reason);

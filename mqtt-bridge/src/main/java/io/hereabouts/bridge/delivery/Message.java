@@ -66,7 +66,7 @@ public record Message(
     }
 
     private static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
-        Geofence fence = geofence == null ? null : MessageFences.read(geofence);
+        Geofence fence = geofence == null ? null : MessageFences.readStored(geofence);
         if (fence instanceof Geofence.Around around) {
             require(location != null, "AROUND and no location");
             return around.at(Objects.requireNonNull(location));

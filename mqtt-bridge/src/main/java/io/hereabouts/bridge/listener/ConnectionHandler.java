@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -369,6 +370,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     @Override
     public void disconnect(ReasonCode code, String reason) {
         writer.executeIfOpen(() -> close(code, reason));
+    }
+
+    @Override
+    public Executor eventLoop() {
+        return channel.eventLoop();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return writer.isOpen();
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.SystemTopics;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -78,6 +79,7 @@ public final class SubscriptionService {
     private final List<SubscriptionListener> listeners;
     private final RetainedSource retained;
     private final RegionChanges regions;
+    private final EntityAreas areas;
 
     /** The subscriptions that are being replaced, so that they follow a reference that has lost its geometry. */
     private final Set<Subscription.Key> startingToFollow = new HashSet<>();
@@ -106,15 +108,11 @@ public final class SubscriptionService {
         this.table = subscriptions.table();
         this.locations = table.locations();
         this.listeners = List.copyOf(listeners);
-        // A change of region may take half of the publish timeout, so that it fails before the PUBLISH that moved the
-        // client times out.
-        this.regions = new RegionChanges(
-                subscriptions,
-                activations,
-                sessions,
-                loop,
-                MONOTONIC,
-                config.edgeSettings().publishTimeout().dividedBy(2));
+        // A change of region or a lookup may take half of the publish timeout, so that it fails before its PUBLISH
+        // times out.
+        Duration timeout = config.edgeSettings().publishTimeout().dividedBy(2);
+        this.areas = new EntityAreas(loop, interests, table, timeout);
+        this.regions = new RegionChanges(subscriptions, activations, sessions, loop, MONOTONIC, timeout);
         loop.every(EdgeLoop.TICK, () -> activations.tick(MONOTONIC.millis()));
         loop.every(EdgeLoop.TICK, () -> locations.expire(loop.now()).forEach(table::moved));
         loop.every(Peers.ROUND, this::storeLocations);
@@ -123,6 +121,10 @@ public final class SubscriptionService {
         loop.every(EdgeLoop.SWEEP, () -> table.retainAreas(this::needsArea));
         metrics.sampledGauge(loop, "hereabouts.edge.subscriptions", table::size);
         metrics.sampledGauge(loop, "hereabouts.edge.located", locations::size);
+    }
+
+    public EntityAreas areas() {
+        return areas;
     }
 
     /** Returns null if the client has no location. Must be called on the edge loop. */

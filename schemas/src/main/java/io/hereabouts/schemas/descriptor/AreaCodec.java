@@ -9,8 +9,10 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Stage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.io.ParseException;
@@ -31,7 +33,24 @@ import org.locationtech.jts.io.WKBWriter;
  */
 public final class AreaCodec {
 
+    private static final String TEXT_PREFIX = "AREA:";
+
     private AreaCodec() {}
+
+    /** Encodes the area of an {@code ENTITY} geofence for the field {@code geofence} of a publication, in Base64. */
+    public static String writeText(Polygons area) {
+        return TEXT_PREFIX + Base64.getEncoder().encodeToString(write(area).array());
+    }
+
+    /** Returns whether the geofence of a publication has the form of {@link #writeText}. */
+    public static boolean isText(@Nullable String geofence) {
+        return geofence != null && geofence.startsWith(TEXT_PREFIX);
+    }
+
+    /** Decodes the result of {@link #writeText}, as {@link #read} does. */
+    public static Area readText(String text) {
+        return read(ByteBuffer.wrap(Base64.getDecoder().decode(text.substring(TEXT_PREFIX.length()))));
+    }
 
     /** Encodes the area of an {@code ENTITY} geofence. */
     public static ByteBuffer write(Polygons area) {

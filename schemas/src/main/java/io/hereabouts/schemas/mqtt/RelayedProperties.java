@@ -5,6 +5,7 @@ import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +37,9 @@ final class RelayedProperties {
             if (name.equals(names.location())) {
                 isGenuine = seen.add(name) && isSentLocation(value, publication.getLocation());
             } else if (name.equals(names.geofence())) {
-                isGenuine = seen.add(name) && value.equals(publication.getGeofence());
+                // The record contains the area of an ENTITY geofence. Only an ordinary edge can look that up.
+                String geofence = publication.getGeofence();
+                isGenuine = seen.add(name) && (value.equals(geofence) || (fromUplink && AreaCodec.isText(geofence)));
             } else if (name.equals(names.eventTime())) {
                 isGenuine = seen.add(name) && Timestamps.parse(value).isPresent();
             } else if (name.equals(names.replayed())) {

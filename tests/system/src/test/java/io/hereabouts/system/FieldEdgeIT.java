@@ -21,6 +21,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.field.FieldEdge;
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
@@ -29,6 +30,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
@@ -60,6 +62,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -169,6 +172,33 @@ class FieldEdgeIT {
         assertThat(plain.payloads()).isEqualTo(numbered("", 50));
         assertThat(inKafka("bus/7")).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
                 .isBetween(before, after));
+    }
+
+    @Test
+    void shouldDownloadButNotAcceptMessagesToAnEntity() throws Exception {
+        stack.kafka.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                EntityId.of("paris"),
+                GeometryCodec.readWkt("POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))"),
+                new TreeSet<>(List.of(Category.of("city")))))));
+        FieldEdge bus = stack.launch("bus", stack.uplink());
+        awaitUplink(bus, true);
+        MqttTestClient outside = stack.subscriber(bus.port(), "alert");
+        MqttTestClient inside = stack.subscriber(bus.port(), "alert");
+        outside.publish("hereabouts/location", QOS_1, "POINT (8 50)");
+        inside.publish("hereabouts/location", QOS_1, PARIS);
+
+        assertThat(inside.publishAsync(MqttPackets.message("alert", QOS_1, "local", "geofence", "ENTITY (paris)"))
+                        .join()
+                        .reason())
+                .startsWith("geofence: a field edge has no world model for ENTITY");
+        MqttTestClient depot = stack.client(west, "depot");
+        depot.publish("alert", QOS_1, "for Paris", "geofence", "ENTITY (paris)");
+        depot.publish("alert", QOS_1, "for all");
+
+        awaitPayloads(inside, "for Paris", "for all");
+        awaitPayloads(outside, "for all");
+        assertThat(MqttPackets.propertyValue(inside.received().remove(), "geofence"))
+                .isEqualTo("ENTITY (paris)");
     }
 
     @Test

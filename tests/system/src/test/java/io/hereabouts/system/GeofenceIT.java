@@ -710,9 +710,9 @@ class GeofenceIT {
                         0x83,
                         "geofence: AROUND needs a location, and the client has none that applies to this message"));
         assertThat(publisher
-                        .publishAsync(MqttPackets.message(topic, QOS_1, "", "geofence", "ENTITY (x)"))
+                        .publishAsync(MqttPackets.message(topic, QOS_1, "", "geofence", "AROUND (x, 5)"))
                         .join())
-                .isEqualTo(new Ack(0x83, "geofence: ENTITY is for subscriptions only"));
+                .isEqualTo(new Ack(0x83, "geofence: AROUND with an entity is for subscriptions only"));
         assertThat(publisher
                         .publishAsync(MqttPackets.message("hereabouts/location", QOS_1, "POINT (0 99)"))
                         .join()

@@ -464,6 +464,9 @@ class HttpApiIT {
                         .path("area"))
                 .isNotEmpty();
         root.expect(400, "POST", "publish", "{'topic':'$reserved'}");
+        root.expect(204, "POST", "publish", "{'topic':'open/e','geofence':'ENTITY (yard)'}");
+        assertThat(error(root.expect(400, "POST", "publish", "{'topic':'open/e','geofence':'ENTITY (gate/1)'}")))
+                .contains("not an area");
         assertThat(error(root.expect(400, "POST", "publish", "{'topic':'open/e','qos':0}")))
                 .contains("expected 1 or 2");
         root.expect(204, "DELETE", "entities/yard", "");

@@ -1,0 +1,259 @@
+package io.hereabouts.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import io.hereabouts.bridge.Edge;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.descriptor.AreaCodec;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.world.ChangeSet;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.util.GeometryFixer;
+
+/** Tests messages with the geofence {@code ENTITY (id)}, from edge west to subscribers on edge east. */
+class EntityGeofenceIT {
+
+    private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+    private static final String TOPIC = "notices";
+    private static final String PARIS = "POINT (2.36 48.88)";
+    private static final String FRANKFURT = "POINT (8.66 50.11)";
+    private static final Geometry AROUND_PARIS = GeometryCodec.readWkt("POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))");
+    private static final Geometry AROUND_FRANKFURT = GeometryCodec.readWkt("POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
+
+    @TempDir
+    Path directory;
+
+    private final Started clients = new Started();
+    private TwoEdges stack;
+    private MqttTestClient publisher;
+
+    @BeforeEach
+    void startStack() throws Exception {
+        stack = new TwoEdges(directory);
+        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
+        put("depot", AROUND_PARIS);
+    }
+
+    @AfterEach
+    void stopStack() {
+        clients.close();
+        stack.close();
+    }
+
+    private void put(String id, Geometry geometry) throws Exception {
+        stack.world.apply(ChangeSet.upsert(
+                List.of(new PhysicalEntity(EntityId.of(id), geometry, new TreeSet<>(Set.of(Category.of("site")))))));
+    }
+
+    /** Subscribes with MQTT 3.1.1 at a location, and returns the growing list of payloads. */
+    private List<String> subscribeAt(String location) {
+        Mqtt3BlockingClient van = Mqtt3Client.builder()
+                .serverHost("127.0.0.1")
+                .serverPort(stack.east.port())
+                .buildBlocking();
+        van.connect();
+        clients.add((AutoCloseable) van::disconnect);
+        van.publishWith()
+                .topic("hereabouts/location")
+                .qos(QOS_1)
+                .payload(location.getBytes(UTF_8))
+                .send();
+        List<String> payloads = new CopyOnWriteArrayList<>();
+        van.toAsync()
+                .subscribeWith()
+                .topicFilter(TOPIC)
+                .qos(QOS_1)
+                .callback(message -> payloads.add(new String(message.getPayloadAsBytes(), UTF_8)))
+                .send()
+                .join();
+        return payloads;
+    }
+
+    private static Ack publish(MqttTestClient client, String payload, String geofence) {
+        return client.publishAsync(MqttPackets.message(TOPIC, QOS_1, payload, "geofence", geofence))
+                .join();
+    }
+
+    private static void assertReceived(List<String> received, List<String> expected) {
+        await().until(() -> received.contains("end"));
+        assertThat(received).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @EnumSource(MqttQos.class)
+    void shouldDeliverInOrderToSubscribersInside(MqttQos qos) {
+        List<String> inside = subscribeAt(PARIS);
+        List<String> outside = subscribeAt(FRANKFURT);
+        List<String> all = new ArrayList<>();
+        List<String> unfenced = new ArrayList<>();
+        List<CompletableFuture<Ack>> acks = new ArrayList<>();
+
+        for (int i = 0; i < 20; i++) {
+            String plain = i == 19 ? "end" : "plain " + i;
+            acks.add(publisher.publishAsync(MqttPackets.message(TOPIC, qos, "" + i, "geofence", "ENTITY (depot)")));
+            acks.add(publisher.publishAsync(MqttPackets.message(TOPIC, qos, plain)));
+            all.addAll(List.of("" + i, plain));
+            unfenced.add(plain);
+        }
+
+        assertThat(acks).noneMatch(ack -> ack.join().refused());
+        assertReceived(inside, all);
+        assertReceived(outside, unfenced);
+    }
+
+    @Test
+    void shouldPublishTheLastMessageOfAClientThatLeavesAtOnce() {
+        List<String> inside = subscribeAt(PARIS);
+
+        publisher.publish(TOPIC, MqttQos.AT_MOST_ONCE, "end", "geofence", "ENTITY (depot)");
+        publisher.disconnect();
+
+        assertReceived(inside, List.of("end"));
+    }
+
+    @Test
+    void shouldFollowTheEntityButKeepTheAreaOfARetainedMessage() throws Exception {
+        publisher
+                .blocking()
+                .publish(MqttPackets.message(TOPIC, QOS_1, "retained", "geofence", "ENTITY (depot)")
+                        .extend()
+                        .retain(true)
+                        .build());
+        List<String> frankfurt = subscribeAt(FRANKFURT);
+
+        put("depot", AROUND_FRANKFURT);
+        await().until(() -> !publish(publisher, "moved", "ENTITY (depot)").refused() && frankfurt.contains("moved"));
+        stack.world.apply(ChangeSet.delete(List.of(EntityId.of("depot"))));
+        await().until(() -> publish(publisher, "moved", "ENTITY (depot)").refused());
+
+        MqttTestClient paris = clients.add(MqttTestClient.connected(stack.east.port(), "paris"));
+        paris.publish("hereabouts/location", QOS_1, PARIS);
+        paris.subscribe(TOPIC, QOS_1);
+        await().until(() -> paris.payloads().contains("retained"));
+        assertThat(MqttPackets.propertyValues(paris.received().remove(), "geofence"))
+                .containsExactly("ENTITY (depot)");
+        assertThat(frankfurt).containsOnly("moved");
+    }
+
+    @Test
+    void shouldSayWhyAnEntityCannotBeAddressed() throws Exception {
+        put("gate", GeometryCodec.readWkt(PARIS));
+        put("country", GeometryCodec.readWkt(PARIS).buffer(1, 2_000));
+
+        assertThat(publish(publisher, "", "ENTITY (none)")).isEqualTo(new Ack(0x83, "geofence: unknown entity 'none'"));
+        assertThat(publish(publisher, "", "ENTITY (gate)").reason()).contains("'gate'", "not an area");
+        assertThat(publish(publisher, "", "ENTITY (country)"))
+                .isEqualTo(new Ack(
+                        0x83, "geofence: entity 'country' has 8001 positions, the limit for a message is 8000"));
+        assertThatThrownBy(() -> MqttTestClient.create(stack.west.port(), "c")
+                        .blocking()
+                        .connectWith()
+                        .willPublish(MqttPackets.message(TOPIC, QOS_1, "", "geofence", "ENTITY (depot)"))
+                        .send())
+                .isInstanceOfSatisfying(Mqtt5ConnAckException.class, e -> assertThat(e.getMqttMessage()
+                                .getReasonString()
+                                .orElseThrow()
+                                .toString())
+                        .startsWith("will: geofence: ENTITY is not supported in wills"));
+
+        put("none", AROUND_PARIS);
+        await().until(() -> !publish(publisher, "", "ENTITY (none)").refused());
+    }
+
+    @Test
+    void shouldRevealNothingWithoutReadWorld() throws Exception {
+        put("gate", GeometryCodec.readWkt(PARIS));
+        Path file = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                users:
+                  device: {password: "%1$s", roles: [sender]}
+                  office: {password: "%1$s", roles: [sender, surveyor]}
+                roles:
+                  sender: {publish: [{topics: ["#"]}]}
+                  surveyor: {permissions: [read-world]}
+                """
+                        .formatted(Passwords.cheapHash("secret")));
+        Edge north = clients.add(stack.startEdge("north", config -> config.set("security.file", file)));
+        MqttTestClient device = login(north, "device");
+
+        assertThat(publish(login(north, "office"), "", "ENTITY (depot)").refused())
+                .isFalse();
+
+        assertThat(List.of("depot", "gate", "none"))
+                .map(id -> publish(device, "", "ENTITY (" + id + ")"))
+                .containsOnly(new Ack(0x87, "geofence: ENTITY needs read-world"));
+        assertThat(publish(device, "", AreaCodec.writeText(new Polygons(AROUND_PARIS)))
+                        .code())
+                .as("the form in which records contain the area")
+                .isEqualTo(0x83);
+    }
+
+    private MqttTestClient login(Edge edge, String user) {
+        return clients.add(MqttTestClient.builder(edge.port(), user)
+                .credentials(user, "secret")
+                .build()
+                .connect());
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldAddressEachDistrictOfBerlin() throws Exception {
+        Path file = PublishedData.require("world").resolve("world/berlin-lor-districts.geojson.gz");
+        List<String> ids = new ArrayList<>();
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            for (JsonNode feature : new ObjectMapper().readTree(in).path("features")) {
+                Geometry district = GeometryCodec.readGeoJson(feature.path("geometry"));
+                assertThat(GeometryCodec.writeWkt(district)).hasSizeGreaterThan(GeofenceCodec.MAX_BYTES);
+                String id = "district/" + feature.at("/properties/id").asText();
+                put(id, GeometryFixer.fix(district));
+                ids.add(id);
+            }
+        }
+        List<String> neukoellnTownHall = subscribeAt("POINT (13.4352 52.4815)");
+        List<String> tempelhofField = subscribeAt("POINT (13.4030 52.4730)");
+        List<String> potsdam = subscribeAt("POINT (13.0600 52.3950)");
+
+        ids.forEach(id -> publisher.publish(TOPIC, QOS_1, id, "geofence", "ENTITY (" + id + ")"));
+        publisher.publish(TOPIC, QOS_1, "end");
+
+        assertReceived(neukoellnTownHall, List.of("district/08", "end"));
+        assertReceived(tempelhofField, List.of("district/07", "end"));
+        assertReceived(potsdam, List.of("end"));
+    }
+}
