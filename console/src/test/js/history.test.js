@@ -146,6 +146,7 @@ describe('recording.js', () => {
     it('should suggest a topic filter that covers all topic names', () => {
         const topics = [['fleet/7/gps', 'fleet/7/fuel'], ['/hfp/v2'], ['gps'], ['a/1', 'b/1'], []];
         assert.deepEqual(topics.map(filterFor), ['fleet/#', '/hfp/#', 'gps/#', '#', '#']);
+        assert.equal(filterFor(['a/b', '$hereabouts/aggregates/flow/road/1']), '$hereabouts/aggregates/flow/#');
     });
 
     it('should offer the rule only to a user who can store it', () => {

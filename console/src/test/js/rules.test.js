@@ -4,7 +4,17 @@ import { describe, it } from 'node:test';
 import { PRESETS } from '#page/rules/bodies.js';
 import { book, Conflict, loadRules, saveRules } from '#page/rules/rulebook.js';
 import { formOf, FORMS, hiddenKeys, keysFrom, locate, missingField, SENDING, valuesIn } from '#page/rules/ruleforms.js';
-import { concerns, freeName, idOf, orphansOf, rulesAbout, rulesOf, stageOf, webhooksOf } from '#page/rules/ruleset.js';
+import {
+    concerns,
+    freeName,
+    historyRulesFor,
+    idOf,
+    orphansOf,
+    rulesAbout,
+    rulesOf,
+    stageOf,
+    webhooksOf,
+} from '#page/rules/ruleset.js';
 import { sentence } from '#page/rules/sentences.js';
 
 process.env.TZ = 'Europe/Berlin';
@@ -14,6 +24,36 @@ const sites = (...stages) => ({ geofences: { stages } });
 
 /** Returns the rule that a form saves after the user has typed into some of its fields. */
 const edited = (fields, keys, typed) => keysFrom(fields, { ...valuesIn(fields, keys), ...typed }, keys);
+
+describe('aggregates', () => {
+    const { fields } = FORMS.aggregate;
+    const near = { references: ['{id}'], categories: ['detector'], where: { relation: 'dwithin', distance: 40 } };
+    const flow = {
+        for: { stages: [{ categories: ['road'] }] },
+        members: { stages: [near] },
+        fields: { speed: { mean: 'payload.speed', weight: 'payload.vehicles' } },
+    };
+
+    it('should be made from the texts of the form', () => {
+        const typed = { for: '[{"categories":["road"]}]', members: '[{"categories":["detector"]}]', distance: '40' };
+        const result = { operation: 'mean', value: 'payload.speed', weight: 'payload.vehicles' };
+        assert.deepEqual(edited(fields, {}, { ...typed, ...result }), flow);
+        assert.deepEqual(hiddenKeys(fields, flow), []);
+        assert.deepEqual(edited(fields, flow, { operation: '', collection: 'yards' }), { collection: 'yards' });
+    });
+
+    it('should keep the members and the fields that the form cannot show', () => {
+        const members = { stages: [{ ...near, where: { relation: 'crosses' } }] };
+        const keys = { ...flow, members, fields: { ...flow.fields, top: { max: 'payload.speed' } } };
+        assert.deepEqual(hiddenKeys(fields, keys), ['members', 'fields']);
+        assert.deepEqual(edited(fields, keys, { every: '1' }), { ...keys, every: 1 });
+    });
+
+    it('should not count as recorded by a rule for all messages', () => {
+        const history = { all: {}, roads: { topic: '$hereabouts/aggregates/flow/#' } };
+        assert.deepEqual(historyRulesFor(rulesOf({ history }), ['$hereabouts/aggregates/flow/road/1']), ['roads']);
+    });
+});
 
 describe('ruleset.js', () => {
     it('should name a publish rule by its topic pattern, and skip what is no rule', () => {

@@ -149,6 +149,7 @@ public final class Demo {
         Random random = new Random(Town.DEFAULT_SEED);
         List<PhysicalEntity> detectors = new ArrayList<>(town.all("detector"));
         Collections.shuffle(detectors, random);
+        List<String> streets = detectors.stream().map(Demo::street).distinct().toList();
         Mqtt5AsyncClient client = edge.identifier(PUBLISHER).buildAsync();
         client.connect().join();
         List<CompletableFuture<?>> acks = new ArrayList<>();
@@ -159,12 +160,12 @@ public final class Demo {
             if (end.await(Math.max(0, wait), TimeUnit.NANOSECONDS)) {
                 break;
             }
-            int turn = (int) (n % detectors.size());
-            PhysicalEntity entity = detectors.get(turn);
-            // Traffic density follows a sine wave of about four minutes, with a different phase at each detector. Dense
-            // traffic is slow.
-            double density = 0.5 + 0.4 * Math.sin(turn + n / (40.0 * rate)) + random.nextDouble(-0.1, 0.1);
-            Reading reading = new Reading(String.valueOf(n), (int) (40 * density), (int) (60 - 45 * density));
+            PhysicalEntity entity = detectors.get((int) (n % detectors.size()));
+            // Traffic density follows a sine wave of about four minutes, with a different phase on each street. Dense
+            // traffic is slow, so there is always a jam somewhere.
+            double phase = 2 * Math.PI * streets.indexOf(street(entity)) / streets.size();
+            double density = 0.5 + 0.4 * Math.sin(phase + n / (40.0 * rate)) + random.nextDouble(-0.1, 0.1);
+            Reading reading = new Reading(String.valueOf(n), (int) (40 * density), (int) (60 - 55 * density));
             acks.removeIf(CompletableFuture::isDone);
             acks.add(send(client, reading, entity));
         }
@@ -172,6 +173,10 @@ public final class Demo {
                 .exceptionally(e -> null)
                 .join();
         client.disconnect().exceptionally(e -> null).join();
+    }
+
+    private static String street(PhysicalEntity detector) {
+        return detector.properties().values().getOrDefault("street", "");
     }
 
     private CompletableFuture<?> send(Mqtt5AsyncClient client, Reading reading, PhysicalEntity detector) {

@@ -17,7 +17,16 @@ collections:
     topic: 'vehicles/#'
     detect: enter,exit,dwell
     dwell: 30
+aggregates:
+  flow:
+    for: {stages: [{categories: [road/major, road/minor]}]}
+    members: {stages: [{references: ['{id}'], categories: [detector], where: {relation: dwithin, distance: 5}}]}
+    fields:
+      speed: {mean: payload.speed, weight: payload.vehicles}
+alarms:
+  jam: {topic: '$hereabouts/aggregates/flow/#', raise: payload.speed < 15, clear: payload.speed > 20}
 silence:
   buses: {topic: 'vehicles/#', after: 15}
 history:
   town: {keep: 1d}
+  roads: {topic: '$hereabouts/aggregates/flow/#', keep: 1d}

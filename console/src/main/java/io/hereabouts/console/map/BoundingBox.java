@@ -50,9 +50,15 @@ public record BoundingBox(double west, double south, double east, double north) 
 
     /** Returns whether a position (x is the longitude, y the latitude) is inside the box or on its boundary. */
     public boolean contains(Coordinate at) {
-        return at.y >= south
-                && at.y <= north
-                && (west > east ? at.x >= west || at.x <= east : at.x >= west && at.x <= east);
+        return intersects(new Envelope(at));
+    }
+
+    public boolean intersects(Envelope box) {
+        boolean reachesWest = box.getMaxX() >= west;
+        boolean reachesEast = box.getMinX() <= east;
+        return box.getMaxY() >= south
+                && box.getMinY() <= north
+                && (west > east ? reachesWest || reachesEast : reachesWest && reachesEast);
     }
 
     /** Returns the box as one envelope, or as two envelopes if it crosses the antimeridian. */

@@ -14,7 +14,7 @@ import org.locationtech.jts.geom.Point;
 /**
  * Chooses the markers for one view of the map. Each entity has its own marker while there are at most {@link #MAX}.
  * Beyond that, the entities in one cell of a grid share a marker, so the size of an answer does not depend on the
- * number of entities. Stateless.
+ * number of entities. Lines and areas keep their own markers while they fit, so that the map can color them. Stateless.
  */
 final class Markers {
 
@@ -81,7 +81,7 @@ final class Markers {
     /**
      * Returns the markers for a view of the map.
      *
-     * @param entities the entities whose centers are in the viewport, in an order that is the same for each request
+     * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each request
      */
     static List<Marker> of(List<StateRow> entities, BoundingBox viewport) {
         if (entities.size() <= MAX) {
@@ -89,13 +89,24 @@ final class Markers {
         }
         double size = cellDegrees(viewport);
         Map<Cell, Marker> cells = new LinkedHashMap<>();
+        List<Marker> markers = new ArrayList<>();
+        boolean shapesFit = entities.stream().filter(Markers::isShape).count() <= MAX - MAX_CELLS;
         for (StateRow entity : entities) {
             Coordinate at = entity.centre();
-            cells.compute(
-                    new Cell((long) Math.floor(at.x / size), (long) Math.floor(mercator(at.y) / size)),
-                    (cell, marker) -> marker == null ? Marker.of(entity) : marker.with(entity));
+            if (shapesFit && isShape(entity)) {
+                markers.add(Marker.of(entity));
+            } else if (viewport.contains(at)) {
+                cells.compute(
+                        new Cell((long) Math.floor(at.x / size), (long) Math.floor(mercator(at.y) / size)),
+                        (cell, marker) -> marker == null ? Marker.of(entity) : marker.with(entity));
+            }
         }
-        return new ArrayList<>(cells.values());
+        markers.addAll(cells.values());
+        return markers;
+    }
+
+    private static boolean isShape(StateRow entity) {
+        return !entity.hasFix() && entity.geometry().getDimension() > 0;
     }
 
     /**

@@ -90,7 +90,7 @@ record Overview(
             if (listed.size() > paging.limit() + 1) {
                 listed.pollLast();
             }
-            if (row.hasPlace() && (viewport == null || viewport.contains(row.centre()))) {
+            if (row.hasPlace() && (viewport == null || viewport.intersects(row.box()))) {
                 visible.add(row);
             }
         }

@@ -136,6 +136,26 @@ class OverviewTest {
     }
 
     @Test
+    void shouldKeepTheMarkerOfARoadAmongManySensorsAlsoIfItsCenterIsOutOfView() throws Exception {
+        for (int i = 0; i < Markers.MAX; i++) {
+            write("van/" + i, fix(1, 2), List.of());
+        }
+        write("road/1", null, List.of());
+        table.join(
+                "road/1",
+                new PhysicalEntity(
+                        EntityId.of("road/1"),
+                        GeometryCodec.readWkt("LINESTRING (1 2, 9 2)"),
+                        new TreeSet<>(Set.of(Category.of("road"))),
+                        EntityProperties.NONE));
+
+        assertThat(ids(overview("", false, new BoundingBox(0, 1, 2, 3), 0, true).path("markers")))
+                .containsExactly("road/1", "van/0");
+        assertThat(overview("", false, new BoundingBox(10, 1, 12, 3), 0, true).path("markers"))
+                .isEmpty();
+    }
+
+    @Test
     void shouldSearchPayloadsOnlyIfNoIdMatches() throws Exception {
         for (String id : List.of("bus/1", "bus/801")) {
             var payload = new StatePayload("buses", 1L, StandardCharsets.UTF_8.encode("line 801 from " + id));

@@ -95,6 +95,9 @@ class DocumentationIT {
             browser.press("aside .history", "Record sensor/#");
             browser.press(FORM, "Save");
             browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
+
+            reader.followUntil("## 6. Color the roads");
+            colorRoads(browser);
             assertNoErrors(browser);
 
             reader.followToEnd();
@@ -152,6 +155,19 @@ class DocumentationIT {
         browser.type("#stage-1 [type=number]", "25");
         browser.sees("#stage-1", "4 entities");
         browser.seesOnMap(STAGE_1_COLOR);
+    }
+
+    private static void colorRoads(Browser browser) {
+        browser.press("nav", "Now");
+        browser.type("#now-search", "Market Street");
+        browser.press("#now-places", "Market Streetroad");
+        browser.press("#inspector", "Add aggregate");
+        browser.type(FORM + " [name=members]", "sensor");
+        browser.press(FORM, "Any sensor");
+        browser.press(FORM, "mean");
+        browser.type(FORM + " [name=value]", "payload.speed", Keys.ENTER);
+        browser.sees("#inspector .reading", "Aggregate road", "speed", "52");
+        browser.sees("#inspector .members", "sensor/101", "sensor/102");
     }
 
     private static void acceptDevice(Browser browser) {

@@ -63,6 +63,8 @@ class ConsolePageIT {
     private static final String LIVE = "#0f766e";
     private static final String ALARM = "#c62828";
     private static final String LOWEST = "#5b3fc4";
+    private static final String HIGHEST = "#f2c822";
+    private static final String FORM = "dialog.sheet";
 
     @AutoClose
     private final Started started = new Started();
@@ -357,6 +359,112 @@ class ConsolePageIT {
         browser.sees("#now-alarmed-count", "(0)");
         browser.press("#now", "Only with alarm");
         browser.sees(0.02, 0.02, Browser.VEHICLE);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldColorImportedDistrictsByTheFreeSpacesOfTheirGarages(@TempDir Path directory) throws Exception {
+        openAs("admin", "World");
+        importFile(
+                directory.resolve("districts.csv"),
+                2,
+                """
+                id,name,wkt
+                east,Eastside,"POLYGON ((0.02 -0.03, 0.03 -0.03, 0.03 -0.015, 0.02 -0.015, 0.02 -0.03))"
+                west,Westside,"POLYGON ((0 -0.03, 0.015 -0.03, 0.015 -0.015, 0 -0.015, 0 -0.03))"
+                """);
+        importFile(
+                directory.resolve("garages.csv"),
+                3,
+                """
+                id,name,lon,lat
+                1,Harbor,0.022,-0.028
+                2,Market,0.028,-0.017
+                3,Station,0.002,-0.028
+                """);
+        browser.sees("#world-size", "10 entities");
+        Map.of("Harbor", 120, "Market", 290, "Station", 7).forEach((garage, free) -> {
+            openCard(garage);
+            browser.press("#inspector", "Test a message");
+            browser.type("#inspector [name=topic]", "parking");
+            browser.type("#inspector [name=payload]", "{\"free\": " + free + "}");
+            browser.press("#inspector", "Publish");
+            browser.sees("#inspector .reading", "free", String.valueOf(free));
+        });
+
+        openCard("Eastside");
+        browser.sees("#inspector", "Inside: 2");
+        browser.press("#inspector", "Add aggregate");
+        browser.type(FORM + " [name=members]", "garage");
+        browser.press(FORM, "Any garage");
+        browser.press(FORM, "sum");
+        browser.type(FORM + " [name=value]", "payload.free");
+        browser.type(FORM + " [name=name]", "parking", Keys.ENTER);
+
+        browser.sees("#inspector .reading", "Aggregate parking", "410");
+        browser.sees("#inspector .members", "free 120", "free 290");
+        assertThat(browser.text("#inspector .members")).doesNotContain("free 7");
+        browser.press("#inspector", "Record the aggregate parking");
+        browser.press(FORM, "Save");
+        browser.sees("#inspector .chart[aria-label*='410']");
+        openAs("admin", "Now");
+        browser.sees("#legend", "7", "410");
+        browser.sees(0.03, -0.025, HIGHEST);
+        browser.sees(0.015, -0.025, LOWEST);
+
+        browser.press("nav", "Rules");
+        browser.press("#rules-list", "Edit");
+        browser.press(FORM, "maximum");
+        browser.press(FORM, "Save");
+        browser.sees("#rules-list", "the maximum of payload.free over its members: any garage");
+        browser.press("nav", "Now");
+        browser.sees("#legend", "290");
+    }
+
+    private void importFile(Path file, int entities, String content) throws IOException {
+        browser.drop(Files.writeString(file, content));
+        browser.press("#import", "Import " + entities + " entities");
+        browser.press("#import", "Done");
+    }
+
+    private void openCard(String name) {
+        openAs("admin", "Now");
+        browser.type("#now-search", name);
+        browser.press("#now-places", name);
+        browser.sees("#inspector h2", name);
+        browser.sees("#inspector .history[aria-busy=false]");
+        browser.type("#now-search", " ");
+    }
+
+    @Test
+    void shouldSendAMessageToTheClientsInAPlace() {
+        try (MqttTestClient inside = subscriberAt("inside", "POINT (0 0)");
+                MqttTestClient outside = subscriberAt("outside", "POINT (0.02 0)")) {
+            openAs("admin", "Now");
+            browser.click(0, 0.005);
+            browser.sees("#inspector", "No vehicle or sensor is inside");
+            browser.sees("#inspector .history[aria-busy=false]");
+            browser.press("#inspector", "Send a message");
+            browser.type(".sender [name=topic]", "warnings");
+            browser.type(".sender [name=payload]", "flood", Keys.ENTER);
+            browser.sees(".sender", "Published");
+            publish("warnings", "everybody");
+
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(inside.payloads()).containsExactlyInAnyOrder("flood", "everybody");
+                assertThat(outside.payloads()).containsExactly("everybody");
+            });
+        }
+    }
+
+    private MqttTestClient subscriberAt(String id, String location) {
+        MqttTestClient client = MqttTestClient.builder(port, id)
+                .credentials("admin", "secret")
+                .build()
+                .connect();
+        client.publish("positions", MqttQos.AT_LEAST_ONCE, "", "location", location);
+        client.subscribe("warnings", MqttQos.AT_LEAST_ONCE);
+        return client;
     }
 
     @Test

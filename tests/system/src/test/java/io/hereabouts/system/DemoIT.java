@@ -56,6 +56,7 @@ class DemoIT {
             await().untilAsserted(() -> assertThat(events.payloads())
                     .anyMatch(event -> event.contains("Bus Depot"))
                     .anyMatch(event -> event.contains("stop/"))
+                    .anyMatch(event -> event.contains("jam") && event.contains("road/"))
                     .noneMatch(event -> event.contains("detector/")));
         }
     }

@@ -1,10 +1,11 @@
 // The parts of an entity's card that update periodically: when it last published, its readings, the entities inside
 // it, and its recent events.
 
+import { loadMembers, memberList } from './aggregates.js';
 import { get, session, settled } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
 import { eventRow } from '../common/events.js';
-import { readingsOf, record, removeReadings } from '../common/readings.js';
+import { aggregateOf, readingsOf, record, removeReadings } from '../common/readings.js';
 import { state } from '../common/state.js';
 import { things, thingsInView } from '../map/things.js';
 import { age, clock, moment } from '../common/time.js';
@@ -36,6 +37,14 @@ export async function stateOf(id) {
 }
 
 /**
+ * Returns whether an entity is a place that publishes nothing by itself, such as the adjacent district.
+ *
+ * @param {StateFeature} entity
+ */
+const hasOnlyAggregates = ({ properties: { payloads } }) =>
+    Boolean(payloads?.length) && payloads?.every(({ topic }) => aggregateOf(topic));
+
+/**
  * Fetches the entities inside a site: those that the tracker has seen enter, and those whose position is in the site's
  * area. Both queries are needed, because the tracker only follows sites in a geofence collection, and only vehicles
  * that have published since the site was created.
@@ -45,7 +54,8 @@ export async function stateOf(id) {
 async function occupantsOf({ id, geometry }) {
     const queries = [{ inside: id }, ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})` }] : [])];
     const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE })));
-    const byId = new Map(answers.flatMap(({ features }) => features).map((feature) => [feature.id, feature]));
+    const found = answers.flatMap(({ features }) => features).filter((each) => !hasOnlyAggregates(each));
+    const byId = new Map(found.map((feature) => [feature.id, feature]));
     return { features: [...byId.values()], next: answers.some(({ next }) => next) };
 }
 
@@ -118,10 +128,17 @@ function occupants(site, answer, open) {
 const readingSection = ([topic, { time, fields }]) =>
     h(
         'section.reading',
-        h('div', h('h3', topic), h('time.hint', moment(time))),
+        h(
+            'div',
+            h('h3', { title: topic }, aggregateOf(topic) ? `Aggregate ${aggregateOf(topic)}` : topic),
+            h('time.hint', moment(time)),
+        ),
         h(
             'dl.pairs',
-            fields.map(([field, value]) => [h('dt', field), h('dd', `${value}`)]),
+            fields.map(([field, value]) => [
+                h('dt', field),
+                h('dd', aggregateOf(topic) ? number(Number(value)) : `${value}`),
+            ]),
         ),
     );
 
@@ -142,13 +159,20 @@ export function activity(id, site, open) {
 
     async function refresh() {
         try {
-            const [latest, inside] = await Promise.all([
+            const [latest, inside, members] = await Promise.all([
                 stateOf(id),
                 session.permissions.readState && site ? occupantsOf(site) : null,
+                loadMembers(id),
             ]);
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             patch(top, isUnknown ? h('p.hint', 'This entity has no latest state.') : status(latest, events, open));
-            patch(bottom, occupants(site, inside, open));
+            const listed = new Set([id, ...members.flatMap(({ features }) => features.map((each) => each.id))]);
+            const areAllListed = listed.size > 1 && inside?.features.every((each) => listed.has(each.id));
+            patch(
+                bottom,
+                members.map((each) => memberList(each, open)),
+                !areAllListed && occupants(site, inside, open),
+            );
             return latest;
         } catch (error) {
             patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));

@@ -1,5 +1,6 @@
-// The part of a site's card that lists the rules about the site, and offers to add one.
+// The part of a site's card that lists the rules about the site, and offers to add an alert or an aggregate.
 
+import { addAggregate } from './aggregates.js';
 import { session } from '../common/api.js';
 import { fill, h, help, patch } from '../common/dom.js';
 import { book, deliveryOf, isEditable, loadRules, problemsOf } from '../rules/rulebook.js';
@@ -51,19 +52,22 @@ function row(stored) {
 }
 
 /**
- * Returns the button "Alert me" and the list of alerts for a card, or null if the entity has no place or the user may
- * not see the rules.
+ * Returns the buttons that add rules and the list of alerts for a card, or null if the entity has no place or the user
+ * may not see the rules.
  *
  * @param {Entity | null} site
  */
 export function alertsOf(site) {
     if (!site?.geometry || !session.permissions.administer) return null;
-    const button = h('button', { onclick: () => alertMe(site), hidden: true }, 'Alert me');
+    const buttons = [
+        h('button', { onclick: () => alertMe(site) }, 'Alert me'),
+        h('button', { onclick: () => addAggregate(site) }, 'Add aggregate'),
+    ];
     const list = h('div.stack.alerts');
     list.ariaLive = 'polite';
     render = () => {
         const rules = rulesAbout(book.rules, site);
-        button.hidden = book.version == null || !isEditable();
+        buttons.forEach((button) => (button.hidden = book.version == null || !isEditable()));
         patch(
             list,
             rules.length > 0 && [h('h3', 'Alerts', help('docs/guides/alerts.md')), h('div.list', rules.map(row))],
@@ -71,7 +75,7 @@ export function alertsOf(site) {
     };
     render();
     loadRules().catch((error) => fill(list, h('p.warning', `The alerts cannot be shown. ${error.message}`)));
-    return { button, list };
+    return { buttons, list };
 }
 
 rulesLoaded.listen(() => render());

@@ -10,7 +10,7 @@ import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
 import { editButton } from '../world/drawing.js';
 import { forgetButton } from './forget.js';
 import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
-import { movePublisher, publisher } from './publisher.js';
+import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, pastShown, worldChanged } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
@@ -170,9 +170,10 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             'div.chips',
             entity?.categories.map((category) => h('span.chip', category)),
         ),
-        h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.button),
+        h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.buttons),
         card?.element,
         known ? [past, description] : [description, past],
+        entity?.geometry?.type.endsWith('Polygon') && sender(entity.id),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
         id && (known || !entity?.geometry) && forgetButton(id, close),
         others.length > 0 &&

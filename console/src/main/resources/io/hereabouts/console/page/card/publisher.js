@@ -1,5 +1,5 @@
-// The form on a card for testing a message from an entity or a position. It can publish the message, or only explain
-// whether the Live view's subscription would receive it ("Why not?").
+// The forms on a card that publish. One sends a message to the clients in an area. The other tests a message from an
+// entity or a position, and can also explain whether the Live view's subscription would receive it ("Why not?").
 
 import { post } from '../common/api.js';
 import { h, valuesOf } from '../common/dom.js';
@@ -38,6 +38,43 @@ async function publish(publication) {
 }
 
 /**
+ * @param {string} label
+ * @param {string} name
+ * @param {string} value
+ */
+const field = (label, name, value) =>
+    h('label', label, h('input.code', { name, defaultValue: value, required: name === 'topic' }));
+
+/**
+ * Returns the collapsed form that sends a message to the clients whose location is in an area of the world model.
+ *
+ * @param {string} id
+ */
+export function sender(id) {
+    const outcome = h('div.list', { role: 'status' });
+    const show = answerIn(outcome);
+    /** @param {EventOf<HTMLFormElement, 'submit'>} event */
+    const onsubmit = (event) => {
+        event.preventDefault();
+        const { topic, payload } = valuesOf(event.currentTarget);
+        show(publish({ topic, payload, geofence: `ENTITY (${id})` }));
+    };
+    return h(
+        'details.sender',
+        h('summary', 'Send a message'),
+        h(
+            'form.stack',
+            { onsubmit },
+            h('p.hint', 'The subscribers of the topic name receive the message if their location is in this area.'),
+            field('Topic name', 'topic', ''),
+            field('Payload', 'payload', ''),
+            h('div.row', h('button.primary', 'Send')),
+            outcome,
+        ),
+    );
+}
+
+/**
  * Returns the collapsed form for the entity `id` or the position `at`. Enter in a field only asks "Why not?".
  * Publishing needs a click on its own button, because it changes the state of a real vehicle for all subscribers.
  *
@@ -46,13 +83,6 @@ async function publish(publication) {
  */
 export function publisher(id, at) {
     const outcome = h('div.list', { role: 'status' });
-    /**
-     * @param {string} label
-     * @param {string} name
-     * @param {string} value
-     */
-    const field = (label, name, value) =>
-        h('label', label, h('input.code', { name, defaultValue: value, required: name === 'topic' }));
     const show = answerIn(outcome);
     /** @param {EventOf<HTMLFormElement, 'submit'>} event */
     const onsubmit = (event) => {

@@ -23,6 +23,13 @@ const MAX_VALUES = 1_000_000;
 const entities = new Map();
 let storedValues = 0;
 
+/**
+ * Returns the name of the aggregate whose results have this topic name or topic filter, or undefined for any other.
+ *
+ * @param {string} topic
+ */
+export const aggregateOf = (topic) => /^\$hereabouts\/aggregates\/([^/+#]+)\//.exec(topic)?.[1];
+
 /** @param {Map<string, Reading>} topics */
 const valuesIn = (topics) => [...topics.values()].reduce((sum, { fields }) => sum + fields.length, 0);
 

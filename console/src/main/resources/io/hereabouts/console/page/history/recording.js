@@ -3,6 +3,7 @@
 
 import { session, settled } from '../common/api.js';
 import { button, h } from '../common/dom.js';
+import { aggregateOf } from '../common/readings.js';
 import { book, isEditable, loadRules } from '../rules/rulebook.js';
 import { editRule } from '../rules/ruledialog.js';
 import { FORMS } from '../rules/ruleforms.js';
@@ -27,10 +28,13 @@ export const isBehind = ({ lagSeconds }) => lagSeconds == null || lagSeconds > M
 
 /**
  * Returns a topic filter for some topic names and for those of similar devices, such as `fleet/#` for `fleet/7/gps`.
+ * The results of an aggregate take precedence, because no topic filter matches both them and other messages.
  *
  * @param {string[]} topics
  */
 export function filterFor(topics) {
+    const aggregate = topics.map(aggregateOf).find(Boolean);
+    if (aggregate) return `$hereabouts/aggregates/${aggregate}/#`;
     const roots = new Set(topics.map((topic) => /^\/?[^/]*/.exec(topic)?.[0]));
     return roots.size === 1 ? `${[...roots][0]}/#` : '#';
 }
@@ -76,8 +80,10 @@ function offer(topics) {
     const rule = h('code', `history: {recorded: {topic: ${JSON.stringify(topic)}}}`);
     if (!session.permissions.administer) return h('p', 'Ask an administrator for the rule ', rule);
     if (!isEditable()) return h('p', 'Add ', rule, ` to the file ${book.status?.file}.`);
-    const record = () => editRule(FORMS.history, { keys: { topic }, name: topic === '#' ? 'everything' : topic });
-    return button('button.primary', `Record ${topic === '#' ? 'all messages' : topic}`, record);
+    const subject = aggregateOf(topic) ? `the aggregate ${aggregateOf(topic)}` : topic;
+    const name = topic === '#' ? 'everything' : (aggregateOf(topic)?.concat('-history') ?? topic);
+    const record = () => editRule(FORMS.history, { keys: { topic }, name });
+    return button('button.primary', `Record ${topic === '#' ? 'all messages' : subject}`, record);
 }
 
 /**

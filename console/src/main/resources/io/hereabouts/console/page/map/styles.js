@@ -71,7 +71,11 @@ export function overlayStyle(feature) {
             zIndex: -shape,
             image: dot(color, 5, 1.5),
             fill: new Fill({ color: faded(color, hollow ? 0 : dashed ? 0.07 : 0.16) }),
-            stroke: new Stroke({ color, width: shape === 1 ? 3.5 : 2, lineDash: dashed ? [6, 6] : undefined }),
+            stroke: new Stroke({
+                color,
+                width: shape === 1 && !hollow ? 3.5 : 2,
+                lineDash: dashed ? [6, 6] : undefined,
+            }),
         });
     });
 }

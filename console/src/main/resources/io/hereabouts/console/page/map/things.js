@@ -4,8 +4,9 @@
 
 import { $, fill, findAll, h } from '../common/dom.js';
 import { map } from './map.js';
-import { fieldsOf, numberOf, numbersOf, readingsOf } from '../common/readings.js';
-import { state, update, watch } from '../common/state.js';
+import { colourPlaces, hasShape } from './places.js';
+import { aggregateOf, fieldsOf, numberOf, numbersOf, readingsOf } from '../common/readings.js';
+import { replace, state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
 import { age, CLOCK, now } from '../common/time.js';
 import { number, required } from '../common/values.js';
@@ -98,6 +99,9 @@ let frame = { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolu
 let scheduled;
 /** @type {number[] | null} */
 let range = null;
+
+/** Whether the first aggregate that appears may choose the field for coloring. It may not once a field was chosen. */
+let mayChooseField = true;
 
 /**
  * Returns whether only vehicles are drawn, without labels and value colors. That is so in the World view, whose tiles
@@ -214,8 +218,26 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     }
 }
 
+/** Returns the first field of an aggregate on the map, or undefined if no aggregate has members that report. */
+const aggregatedField = () =>
+    shown()
+        .flatMap(({ id }) => [...readingsOf(id)])
+        .filter(([topic, { numbers }]) => aggregateOf(topic) && numbers.get('reporting'))
+        .flatMap(([, { numbers }]) => [...numbers.keys()])
+        .at(0);
+
+/**
+ * Returns whether a thing needs no marker, because its line or area shows all that there is to see.
+ *
+ * @param {Thing} thing
+ */
+const isShapeOnly = ({ id, isAlarmed, isSilent }) => hasShape(id) && !isAlarmed && !isSilent;
+
 /** Updates the legend and the list of fields for coloring, and schedules a repaint of the markers. */
 export function repaint() {
+    mayChooseField &&= !state.field;
+    const field = mayChooseField && aggregatedField();
+    if (field) return replace({ field });
     const names = [...new Set(['', state.field, ...fields])].sort();
     if (String(names) !== String([...$('field').options].map(({ value }) => value)))
         fill(
@@ -232,6 +254,8 @@ export function repaint() {
     range = values.length && !isPlain() ? [Math.min(...values), Math.max(...values)] : null;
     $('legend').hidden = !range;
     range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
+    const fixed = all.filter(({ isVehicle, count }) => !isVehicle && count === 1);
+    colourPlaces(new Map(fixed.map((thing) => [thing.id, range && thing.value == null ? null : colourOf(thing)])));
     schedule();
 }
 
@@ -243,7 +267,7 @@ export function repaint() {
 export function thingAt([x, y]) {
     let nearest;
     let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
-    for (const thing of shown()) {
+    for (const thing of shown().filter((each) => !isShapeOnly(each))) {
         const [left, top] = toPixel(between(thing, progress(thing)));
         const distance = Math.hypot(left - x, top - y) - (thing.count > 1 ? 8 : thing.isVehicle ? 2 : 0);
         if (distance <= least) [nearest, least] = [thing, distance];
@@ -272,7 +296,7 @@ function colourOf({ value, isVehicle }) {
  * @param {Thing} thing
  */
 const rank = ({ id, isAlarmed, isSilent, isVehicle }) =>
-    id === state.entity ? 4 : isAlarmed ? 3 : isSilent ? 2 : Number(isVehicle);
+    id === state.entity ? 4 : isAlarmed ? 3 : isSilent ? 2 : Number(isVehicle || hasShape(id));
 
 function paint() {
     const { size, pixelRatio } = frame;
@@ -289,7 +313,7 @@ function paint() {
         const [x, y] = toPixel(between(thing, part));
         if (part < 1) schedule();
         if (thing.count > 1) paintGroup(thing, x, y);
-        else paintMarker(thing, x, y, part, isCrowded, scale);
+        else if (!isShapeOnly(thing)) paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
     if (state.labels && !isPlain()) paintLabels(markers, isCrowded);
@@ -386,14 +410,17 @@ function paintLabels(markers, isCrowded) {
     const wanted = markers
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
         .filter(({ thing }) => thing.count === 1 && rank(thing) >= least)
+        .filter(({ thing }) => thing.value != null || !isShapeOnly(thing))
         .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
-    const taken = [...controlBoxes(), ...wanted.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5])];
+    const marked = wanted.filter(({ thing }) => !isShapeOnly(thing));
+    const taken = [...controlBoxes(), ...marked.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5])];
     const limit = taken.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL;
     Object.assign(context, { font: FONT, textBaseline: 'middle' });
     for (const { thing, x, y } of wanted) {
         const text = labelOf(thing);
         const width = context.measureText(text).width + 10;
-        const boxes = [x + 13, x - 13 - width].map((left) => [left, y - 9, left + width, y + 9]);
+        const lefts = isShapeOnly(thing) ? [x - width / 2] : [x + 13, x - 13 - width];
+        const boxes = lefts.map((left) => [left, y - 9, left + width, y + 9]);
         /** @param {Extent} box */
         const isFree = (box) =>
             box[0] >= 0 && box[2] <= frame.size[0] && !taken.some((other) => ol.extent.intersects(box, other));
@@ -478,7 +505,10 @@ function disc(x, y, radius, alpha) {
     context.fill();
 }
 
-$('field').onchange = () => update({ field: $('field').value });
+$('field').onchange = () => {
+    mayChooseField = false;
+    update({ field: $('field').value });
+};
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
 required($('legend').querySelector('i')).style.background = `linear-gradient(to right, ${RAMP})`;
 watch(['view', 'field', 'labels', 'entity'], () => {

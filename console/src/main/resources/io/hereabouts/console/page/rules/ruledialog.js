@@ -6,17 +6,7 @@ import { button, fill, findAll, focused, h } from '../common/dom.js';
 import { book, Conflict, saveRules } from './rulebook.js';
 import { fieldset } from './rulefields.js';
 import { hiddenKeys, locate, SENDING } from './ruleforms.js';
-import {
-    alarmsIn,
-    causesEvents,
-    findRule,
-    freeName,
-    isSame,
-    orphansOf,
-    textAt,
-    webhooksOf,
-    withTimeOutside,
-} from './ruleset.js';
+import { causesEvents, findRule, freeName, isSame, orphansOf, textAt, webhooksOf, withTimeOutside } from './ruleset.js';
 import { sentence } from './sentences.js';
 import { trial } from './trial.js';
 import { messageOf } from '../common/values.js';
@@ -206,9 +196,12 @@ export function editRule(
  * @param {Rule} rule
  */
 export async function deleteRule(rule) {
-    const alarms = rule.key === 'collections' ? alarmsIn(book.rules, [rule.name]).map(({ name }) => name) : [];
-    if (alarms.length)
-        throw new Error(`First change or delete the alarms that use ${rule.name}: ${alarms.join(', ')}.`);
+    const users = book.rules.filter(({ keys }) => rule.key === 'collections' && keys.collection === rule.name);
+    if (users.length) {
+        const kinds = [...new Set(users.map(({ key }) => key))].join(' and ');
+        const names = users.map(({ name }) => name).join(', ');
+        throw new Error(`First change or delete the ${kinds} that use ${rule.name}: ${names}.`);
+    }
     const orphans = orphansOf(book.rules, rule);
     const consequences = [
         orphans.length > 0 && `Its webhook ${orphans.map(({ name }) => name).join(', ')} is deleted too.`,

@@ -115,12 +115,13 @@ const select = (options, { id, name, value, set }) =>
  * @param {Binding} binding
  */
 function control(field, binding) {
-    if (field.type === 'stages') return stagesControl(field, binding);
+    if (field.type === 'stages' || field.name === 'members') return stagesControl(field, binding);
     if (field.type === 'events') return eventsControl(field, binding);
     if (field.options) return select(Object.entries(field.options), binding);
     if (field.type === 'collection') {
         const names = book.rules.filter(({ key }) => key === 'collections').map(({ name }) => name);
-        return select([['', 'Anywhere'], ...names.map((name) => [name, `Inside a geofence of ${name}`])], binding);
+        const inside = names.map((name) => [name, `Inside a geofence of ${name}`]);
+        return select([['', field.placeholder ?? 'Anywhere'], ...inside], binding);
     }
     if (field.control === 'zone') {
         const zones = new Set([binding.value, 'UTC', ...Intl.supportedValuesOf('timeZone')]);

@@ -3,7 +3,7 @@
 
 import { bodyOf, PRESETS } from './bodies.js';
 import { browserZone, splitHours, withHours } from './hours.js';
-import { isMapping, stagesOf, valueAt } from './ruleset.js';
+import { isMapping, membersOf, partsOfMembers, stagesOf, valueAt } from './ruleset.js';
 
 /** @import { Keys, Rule } from './ruleset.js' */
 
@@ -61,11 +61,19 @@ const joined = (value) => (Array.isArray(value) ? value.join(', ') : scalar(valu
 /** @param {string} text */
 export const itemsOf = (text) => text.split(/\s*,\s*/).filter(Boolean);
 
+/**
+ * A text that is no number stays a text, which the server reads as an expression or refuses.
+ *
+ * @param {string} text
+ */
+const numeric = (text) => (/^\d{1,15}(\.\d+)?$/.test(text) ? Number(text) : text);
+
+export const OPERATIONS = { sum: 'sum', mean: 'mean', min: 'minimum', max: 'maximum' };
+
 /** @satisfies {Record<string, Type>} */
 const TYPES = {
     text: { read: scalar, write: (text) => text },
-    // A text that is no number stays a text, which the server reads as an expression or refuses.
-    number: { read: scalar, write: (text) => (/^\d{1,15}(\.\d+)?$/.test(text) ? Number(text) : text) },
+    number: { read: scalar, write: numeric },
     // A mapping is edited as JSON. Any other text stays a text, which the server accepts as a name or refuses.
     mapping: {
         read: (value) => (isMapping(value) ? JSON.stringify(value) : scalar(value)),
@@ -83,6 +91,33 @@ const TYPES = {
     stages: {
         read: (value) => (stagesOf(value) ? JSON.stringify(stagesOf(value)) : undefined),
         write: (text) => ({ stages: JSON.parse(text) }),
+    },
+    // The fields of this type are the parts of the descriptor of an aggregate's members.
+    members: {
+        read(value, name) {
+            const parts = partsOfMembers(value);
+            if (!parts) return undefined;
+            if (name === 'distance') return scalar(parts.distance ?? '');
+            return parts.stages.length ? JSON.stringify(parts.stages) : '';
+        },
+        write: (_, { members, distance, collection }) =>
+            members && !collection ? membersOf(JSON.parse(members), numeric(distance.trim())) : undefined,
+    },
+    // The fields of this type are the parts of an aggregate's only field.
+    result: {
+        read(fields, name) {
+            const [[field, keys] = [], ...others] = Object.entries(Object(fields));
+            const { weight = '', ...rest } = Object(keys);
+            const [[operation = '', value] = []] = Object.entries(rest);
+            if (others.length || !(operation in OPERATIONS)) return undefined;
+            return scalar(new Map(Object.entries({ operation, value, weight, field })).get(name));
+        },
+        write(_, { operation, value, weight, field }) {
+            if (!operation) return undefined;
+            const name = field.trim() || (/(\w+)\W*$/.exec(value)?.[1] ?? 'value');
+            const weighted = operation === 'mean' && weight.trim() ? { weight: weight.trim() } : {};
+            return { [name]: { [operation]: value.trim(), ...weighted } };
+        },
     },
     // The fields of this type are the parts of one condition.
     timed: {
@@ -155,6 +190,9 @@ const FORMATS = {
 
 /** @param {Values} values */
 const isChat = ({ format }) => format in PRESETS;
+
+/** @param {Values} values */
+const hasMembers = ({ collection }) => !collection;
 
 /** @type {Field} */
 const FORMAT = { name: 'format', path: 'body', label: 'Send to', type: 'body', options: FORMATS, absent: 'json' };
@@ -321,6 +359,82 @@ export const FORMS = {
             ...COLLECTION_DETAILS,
         ],
     },
+    aggregate: {
+        key: 'aggregates',
+        title: 'Aggregate for places',
+        guide: 'docs/guides/aggregates.md',
+        example: 'The free spaces in each district, or the speed on each road.',
+        name: 'aggregate',
+        fields: [
+            { name: 'for', label: 'Places', type: 'stages', isRequired: true, when: hasMembers },
+            { name: 'members', label: 'Members of each place', type: 'members', isRequired: true, when: hasMembers },
+            {
+                name: 'distance',
+                path: 'members',
+                label: 'Meters around each place',
+                type: 'members',
+                placeholder: '0',
+                when: hasMembers,
+            },
+            {
+                name: 'operation',
+                path: 'fields',
+                label: 'Compute',
+                type: 'result',
+                options: { '': 'only the number of members', ...OPERATIONS },
+            },
+            {
+                name: 'value',
+                path: 'fields',
+                label: 'Of this value',
+                type: 'result',
+                example: 'payload.free',
+                isRequired: true,
+                when: ({ operation }) => Boolean(operation),
+            },
+            {
+                name: 'weight',
+                path: 'fields',
+                label: 'Weighted by',
+                type: 'result',
+                example: 'payload.vehicles',
+                when: ({ operation }) => operation === 'mean',
+            },
+            {
+                name: 'field',
+                path: 'fields',
+                label: 'Name of the computed field',
+                type: 'result',
+                placeholder: 'as in the payload',
+                isRare: true,
+                when: ({ operation }) => Boolean(operation),
+            },
+            {
+                name: 'collection',
+                label: 'Members that move',
+                type: 'collection',
+                placeholder: 'None',
+                hint: 'The geofences of a collection then are the places, and the entities inside are the members.',
+                isRare: true,
+            },
+            { ...TOPIC, isRare: true },
+            { name: 'filter', label: 'Only members with', example: 'payload.speed >= 0', isRare: true },
+            {
+                name: 'max-age',
+                label: 'Seconds after which a silent member is left out',
+                type: 'number',
+                placeholder: '3600',
+                isRare: true,
+            },
+            {
+                name: 'every',
+                label: 'Least seconds between two results',
+                type: 'number',
+                placeholder: '5',
+                isRare: true,
+            },
+        ],
+    },
     history: {
         key: 'history',
         title: 'Record history',
@@ -478,7 +592,7 @@ export function keysFrom(fields, values, original) {
         const [before, text] = [initial, values].map((each) => (applies(field, each) ? each[field.name].trim() : ''));
         const isSuggested = field.suggest && text && valueAt(original, pathOf(field)) == null;
         if (text === before && !isSuggested) continue;
-        const isPart = field.type === 'body' || field.type === 'timed';
+        const isPart = ['body', 'timed', 'members', 'result'].includes(field.type ?? '');
         const value = text || isPart ? TYPES[field.type ?? 'text'].write(text, values) : undefined;
         keys = withValue(keys, pathOf(field).split('.'), value) ?? {};
     }

@@ -28,6 +28,7 @@ const OUTCOME_MILLIS = 10_000;
 const HEADINGS = new Map(
     Object.entries({
         collections: 'Sites and things near each other',
+        aggregates: 'Aggregates',
         alarms: 'Alarms',
         silence: 'Silent devices',
         webhooks: 'Webhooks',
@@ -243,7 +244,7 @@ const noRules = () =>
 
 /** @param {RulesStatus} status */
 function warnings({ version, processes }) {
-    const needsTracker = book.rules.some(({ key }) => causesEvents(key) || key === 'webhooks');
+    const needsTracker = book.rules.some(({ key }) => causesEvents(key) || ['webhooks', 'aggregates'].includes(key));
     return [
         needsTracker &&
             !processes.some(({ kind }) => kind === 'tracker') &&

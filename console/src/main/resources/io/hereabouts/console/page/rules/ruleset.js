@@ -162,12 +162,43 @@ export function stagesOf(descriptor) {
 }
 
 /**
+ * Returns the descriptor of an aggregate's members: the entities of some stages that are in the place, or near it.
+ *
+ * @param {Stage[]} stages
+ * @param {unknown} [distance] in meters
+ */
+export const membersOf = (stages, distance) => ({
+    stages: stages.map((stage) => ({
+        references: ['{id}'],
+        ...stage,
+        ...(distance ? { where: { relation: 'dwithin', distance } } : {}),
+    })),
+});
+
+/**
+ * Returns the arguments from which `membersOf` makes a descriptor, or null if it cannot make this descriptor.
+ *
+ * @param {unknown} descriptor
+ */
+export function partsOfMembers(descriptor) {
+    if (!isMapping(descriptor) || !Array.isArray(descriptor.stages)) return null;
+    const distance = valueAt(descriptor, 'stages.0.where.distance');
+    const plain = descriptor.stages.map((stage) => {
+        const { references, where, ...rest } = Object(stage);
+        const isNear = where?.relation === 'dwithin' && where.distance === distance && Object.keys(where).length === 2;
+        return isSame(references, ['{id}']) && (distance ? isNear : !where) ? rest : null;
+    });
+    const stages = stagesOf({ ...descriptor, stages: plain });
+    return stages && { stages: stages.filter(({ categories }) => categories.length), distance };
+}
+
+/**
  * Returns the alarms that are tested inside the geofences of some collections.
  *
  * @param {Rule[]} rules
  * @param {string[]} collections their names
  */
-export const alarmsIn = (rules, collections) =>
+const alarmsIn = (rules, collections) =>
     rules.filter(({ key, keys }) => key === 'alarms' && collections.includes(textAt(keys, 'collection')));
 
 /**
@@ -205,6 +236,7 @@ const levelsOf = ({ keys }) => textAt(keys, 'events').split('/');
  * @param {string[]} topic
  */
 function matches(filter, topic) {
+    if (topic[0].startsWith('$') && filter[0] !== topic[0]) return false;
     const fixed = filter.at(-1) === '#' ? filter.slice(0, -1) : filter;
     const fits = fixed === filter ? topic.length === fixed.length : topic.length >= fixed.length;
     return fits && fixed.every((level, index) => level === '+' || level === topic[index]);

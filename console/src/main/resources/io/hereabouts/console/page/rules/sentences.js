@@ -3,7 +3,9 @@
 import { bodyOf, PRESETS } from './bodies.js';
 import { h } from '../common/dom.js';
 import { splitHours } from './hours.js';
-import { idOf, stagesOf, textAt, valueAt } from './ruleset.js';
+import { aggregateOf } from '../common/readings.js';
+import { OPERATIONS } from './ruleforms.js';
+import { idOf, partsOfMembers, stagesOf, textAt, valueAt } from './ruleset.js';
 import { count, number } from '../common/values.js';
 
 /** @import { Child } from '#elements' */
@@ -43,7 +45,12 @@ function duration(seconds) {
 const metres = (text) => (Number(text) > 0 ? `${number(Number(text))}\u00a0m` : [code(text), '\u00a0m']);
 
 /** @param {Keys} keys */
-const onTopic = (keys) => !['', '#'].includes(textAt(keys, 'topic')) && say` on ${code(textAt(keys, 'topic'))}`;
+function onTopic(keys) {
+    const topic = textAt(keys, 'topic');
+    const aggregate = aggregateOf(topic);
+    if (aggregate && topic.endsWith(`/${aggregate}/#`)) return say` in the aggregate ${code(aggregate)}`;
+    return !['', '#'].includes(topic) && say` on ${code(topic)}`;
+}
 
 /** @param {unknown} descriptor */
 function selection(descriptor) {
@@ -89,6 +96,22 @@ function alarm(keys) {
         sites && say` inside a geofence of ${code(sites)}`,
         clear ? say`, and clears it when ${code(clear)}.` : ', and clears it when that ends.',
     ];
+}
+
+/** @param {Keys} keys */
+function aggregate(keys) {
+    const results = Object.values(Object(keys.fields)).flatMap((field) =>
+        Object.entries(OPERATIONS)
+            .filter(([operation]) => valueAt(field, operation) != null)
+            .map(([operation, word]) => say`the ${word} of ${code(textAt(field, operation))}`),
+    );
+    const what = results.length ? say`${series(results, 'and')} over` : 'the number of';
+    if (keys.collection != null)
+        return say`Gives each geofence of ${code(textAt(keys, 'collection'))} ${what} the entities inside${onTopic(keys)}.`;
+    const parts = partsOfMembers(keys.members);
+    const where = parts?.distance ? say`within ${metres(String(parts.distance))}` : 'in it';
+    const members = parts?.stages.length ? say`: ${selection({ stages: parts.stages })} ${where}` : '';
+    return say`Gives ${selection(keys.for)} ${what} its members${onTopic(keys)}${members}.`;
 }
 
 /** @param {Keys} keys */
@@ -150,6 +173,7 @@ function subscription(keys, name) {
 const KINDS = new Map(
     Object.entries({
         collections: collection,
+        aggregates: aggregate,
         alarms: alarm,
         silence,
         history,

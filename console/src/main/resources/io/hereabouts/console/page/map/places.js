@@ -1,0 +1,93 @@
+// Colors the lines and areas that have published, such as roads with an aggregate. The geometries come from the tiles of
+// the world model. They have a layer of their own, so that a new value does not redraw the base map.
+
+import { worldStyle } from './basemap.js';
+import { map, mapResolution, tiles } from './map.js';
+import { cached, colour, dimension, faded } from './styles.js';
+import { required } from '../common/values.js';
+
+/** @import { FeatureLike } from 'ol/Feature.js' */
+
+const { Fill, Stroke, Style } = ol.style;
+
+/** A place of fewer pixels than this is hard to see, so it keeps its marker. */
+const MIN_PIXELS = 12;
+
+/** @type {Map<string, string | null>} */
+let colours = new Map();
+
+/**
+ * The size in map units of each place that was found in the tiles.
+ *
+ * @type {Map<string, number>}
+ */
+const sizes = new Map();
+tiles.on('change', () => sizes.clear());
+
+/**
+ * @param {string} color
+ * @param {number} width
+ */
+const lineStyles = (color, width) => [
+    new Style({ zIndex: 2, stroke: new Stroke({ color: colour('surface'), width: width + 2.5 }) }),
+    new Style({ zIndex: 3, stroke: new Stroke({ color, width }) }),
+];
+
+/** @param {string} color */
+const areaStyles = (color) => [
+    new Style({ zIndex: 0, fill: new Fill({ color: faded(color, 0.4) }) }),
+    new Style({ zIndex: 1, stroke: new Stroke({ color, width: 3 }) }),
+];
+
+/**
+ * Returns an invisible copy of a label. It displaces the label of the base map, which a colored line would half cover.
+ *
+ * @param {import('ol/style/Style.js').default} label
+ */
+function invisible(label) {
+    const copy = label.clone();
+    copy.getText()?.setFill(new Fill({ color: 'transparent' }));
+    copy.getText()?.setStroke(null);
+    return copy;
+}
+
+/**
+ * @param {FeatureLike} feature
+ * @param {number} resolution
+ */
+function style(feature, resolution) {
+    const id = feature.get('id');
+    if (!colours.has(id) || dimension(feature) === 0) return undefined;
+    const size = ol.extent.getSize(required(feature.getGeometry()).getExtent());
+    sizes.set(id, Math.max(sizes.get(id) ?? 0, ...size));
+    const color = colours.get(id);
+    if (!color) return undefined;
+    if (dimension(feature) === 2) return cached(`area ${color}`, () => areaStyles(color));
+    const width = resolution < 5 ? 7 : resolution < 20 ? 5 : 3;
+    const name = [worldStyle(feature, resolution) ?? []].flat().filter((each) => each.getText());
+    return [...cached(`line ${color} ${width}`, () => lineStyles(color, width)), ...name.map(invisible)];
+}
+
+const layer = new ol.layer.VectorTile({ source: tiles, style, declutter: true, visible: false });
+map.addLayer(layer);
+
+/**
+ * Sets the colors of the fixed entities by id. Points are ignored. A place whose color is null looks as on the base map.
+ *
+ * @param {Map<string, string | null>} next
+ */
+export function colourPlaces(next) {
+    const differs = (/** @type {string} */ id) => next.get(id) !== colours.get(id);
+    const hasChanged = [...next.keys()].some((id) => !colours.has(id)) || [...sizes.keys()].some(differs);
+    colours = next;
+    for (const id of sizes.keys()) if (!next.has(id)) sizes.delete(id);
+    layer.setVisible(next.size > 0);
+    if (hasChanged) layer.changed();
+}
+
+/**
+ * Returns whether an entity is a line or an area that is large enough on the screen to need no marker.
+ *
+ * @param {string} id
+ */
+export const hasShape = (id) => (sizes.get(id) ?? 0) >= MIN_PIXELS * mapResolution();
