@@ -50,6 +50,7 @@ publish:
   - topic: 'teltonika/{imei}/data'
     to: 'readings/van/{imei}'
     entity: 'van/{imei}'
+    locates-client: true
     location:
       lon: payload.state.reported.latlng.split(',')[1]
       lat: payload.state.reported.latlng.split(',')[0]
@@ -111,6 +112,7 @@ publish:
     each: "payload['_type'] == 'location' ? [payload] : []"
     to: 'readings/phone/{user}/{device}'
     entity: 'phone/{user}'
+    locates-client: true
     location: {lon: /lon, lat: /lat, accuracy: /acc}
     time: /tst
     fields: {battery: /batt, speed: /vel}
@@ -196,6 +198,7 @@ publish:
     each: "text.contains('RMC,') ? [text.split('RMC,')[1].split(',')] : []"
     to: 'readings/ship/{ship}'
     entity: 'ship/{ship}'
+    locates-client: true
     location:
       when: item[1] == 'A'
       lon: "(double(item[4].substring(0, 3)) + double(item[4].substring(3)) / 60.0) * (item[5] == 'W' ? -1.0 : 1.0)"
@@ -319,6 +322,7 @@ publish:
   # Sample: pos/7 {"pos": "49.4,8.6", "ts": "20240301101500", "acc": 5}
   - topic: 'pos/{id}'
     entity: 'van/{id}'
+    locates-client: true
     location:
       when: payload.acc < 100
       lat: payload.pos.split(',')[0]

@@ -154,6 +154,16 @@ describe('ruleforms.js', () => {
         });
     });
 
+    it('should keep, add and remove the key that locates the client', () => {
+        const { fields } = FORMS.device;
+        const gateway = { topic: 'gps/{id}', location: { lon: '/lon', lat: '/lat' } };
+        const device = { ...gateway, 'locates-client': true };
+        assert.deepEqual(edited(fields, device, { entity: 'van/{id}' }), { ...device, entity: 'van/{id}' });
+        assert.deepEqual(edited(fields, gateway, { 'locates-client': 'true' }), device);
+        assert.deepEqual(edited(fields, device, { 'locates-client': '' }), gateway);
+        assert.deepEqual(edited(fields, device, { 'location.lat': '', 'location.lon': '' }), { topic: 'gps/{id}' });
+    });
+
     it('should carry the message of a webhook from one preset to the next', () => {
         let keys = edited(SENDING, {}, { format: 'slack', url: 'http://a', message: '{{entity}} "x"' });
         for (const format of ['teams', 'ntfy', 'slack']) {

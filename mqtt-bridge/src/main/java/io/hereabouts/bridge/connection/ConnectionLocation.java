@@ -43,6 +43,9 @@ final class ConnectionLocation {
     private @Nullable String firstEntity;
     private boolean isGateway;
 
+    /** The last location that the client has reported for itself, which applies again if it is a gateway. */
+    private @Nullable LastLocation beforeEntity;
+
     /**
      * Sets the first location: the pinned location from the security file, or else the location in the CONNECT, or else
      * the last location of the session. Must be called on the edge loop.
@@ -71,13 +74,18 @@ final class ConnectionLocation {
 
     /**
      * Records that the connection has named an entity, in its will or in a PUBLISH. A connection that names two
-     * different entities counts as a gateway, whose own location is not used for its entities.
+     * different entities counts as a gateway, whose own location is not used for its entities. A location that the
+     * client has taken from another entity, also in an earlier connection, is withdrawn.
      *
      * @param key the message's key in the Kafka topic {@code publications}; ignored unless it names an entity
      */
     synchronized void recordEntity(String key) {
         if (isGateway || !Keys.isEntity(key)) {
             return;
+        }
+        if (last != null && !last.appliesTo(key)) {
+            last = beforeEntity;
+            var unused = schedule();
         }
         if (firstEntity == null) {
             firstEntity = key;
@@ -94,13 +102,16 @@ final class ConnectionLocation {
     /**
      * Returns the client's location, for a message that has no location of its own. Returns null if the client has no
      * location, or if the location is older than {@code edge.location-max-age}. Also returns null for a message about
-     * an entity if the connection has named several entities.
+     * an entity if the connection has named several entities, and if the location is that of an entity which the
+     * message is not about.
      *
      * @param key the message's key, which was passed to {@link #recordEntity} before
      */
     synchronized @Nullable ReportedLocation forMessage(String key) {
         boolean applies = !(isGateway && Keys.isEntity(key));
-        return applies && last != null && last.isFresh(maxAge, clock.millis()) ? last.reported() : null;
+        return applies && last != null && last.appliesTo(key) && last.isFresh(maxAge, clock.millis())
+                ? last.reported()
+                : null;
     }
 
     /**
@@ -126,6 +137,23 @@ final class ConnectionLocation {
      */
     synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to) {
         last = to == null ? null : LastLocation.after(last, to, clock.millis());
+        return schedule();
+    }
+
+    /**
+     * Moves the client to the position of the entity that it is, like {@link #move}. A gateway is not moved.
+     *
+     * @param key the entity's key, which was passed to {@link #recordEntity} before
+     */
+    synchronized CompletableFuture<Void> moveWithEntity(String key, ReportedLocation to) {
+        LastLocation next = LastLocation.after(last, to, clock.millis());
+        if (isGateway || next.equals(last)) {
+            return DONE;
+        }
+        if (last == null || last.entity() == null) {
+            beforeEntity = last;
+        }
+        last = next.ofEntity(key);
         return schedule();
     }
 

@@ -126,7 +126,13 @@ final class InboundPublishes implements PublishIntake {
             // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
             return rule == null || !rule.derives()
                     ? own
-                    : derived.publish(client, transport, message, rule, quota, this::publishDerived)
+                    : derived.publish(
+                                    client,
+                                    transport,
+                                    message,
+                                    rule,
+                                    quota,
+                                    (one, read) -> publishDerived(one, read, rule))
                             .after(own.stored());
         } catch (RefusedException | RuntimeException | LinkageError e) {
             return new Progress(DONE, refuse(packetId, message.qos(), toRefusal(e)));
@@ -156,6 +162,7 @@ final class InboundPublishes implements PublishIntake {
         Authorized authorized = rule == null || rule.derives()
                 ? reader.applyRuleAndAuthorize(client, message, rule)
                 : quota.applyRule(message, () -> reader.applyRuleAndAuthorize(client, message, rule));
+        boolean locatesClient = rule != null && rule.locatesClient();
         Write write = publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
             return write(packetId, message, authorized.key(), publication);
@@ -163,12 +170,13 @@ final class InboundPublishes implements PublishIntake {
         Optional<Geofence.OfEntity> entity =
                 message.properties().first(reader.names().geofence()).flatMap(MessageFences::entityIn);
         return entity.isEmpty() || (rule != null && rule.derives())
-                ? new Progress(DONE, place(authorized, /* area= */ null, write))
-                : publishTo(entity.get(), packetId, authorized, write);
+                ? new Progress(DONE, place(authorized, locatesClient, /* area= */ null, write))
+                : publishTo(entity.get(), packetId, authorized, locatesClient, write);
     }
 
     /** Looks up the area of an entity, and then writes the message with that area, on the connection's event loop. */
-    private Progress publishTo(Geofence.OfEntity geofence, int packetId, Authorized authorized, Write write)
+    private Progress publishTo(
+            Geofence.OfEntity geofence, int packetId, Authorized authorized, boolean locatesClient, Write write)
             throws RefusedException {
         reader.checkMayAddress(client, geofence);
         int qos = authorized.message().qos();
@@ -184,7 +192,7 @@ final class InboundPublishes implements PublishIntake {
                                 return new Progress(
                                         DONE,
                                         failure == null
-                                                ? place(authorized, area, write)
+                                                ? place(authorized, locatesClient, area, write)
                                                 : refuse(packetId, qos, toRefusal(failure)));
                             } catch (RefusedException | RuntimeException e) {
                                 return new Progress(DONE, refuse(packetId, qos, toRefusal(e)));
@@ -221,12 +229,13 @@ final class InboundPublishes implements PublishIntake {
     }
 
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
-    private CompletableFuture<Void> publishDerived(ApplicationMessage message, Metadata metadata)
-            throws RefusedException {
+    private CompletableFuture<Void> publishDerived(
+            ApplicationMessage message, Metadata metadata, PublishRule.Match rule) throws RefusedException {
         Authorized authorized = reader.authorize(client, message, metadata);
         String key = authorized.key();
         return place(
                 authorized,
+                rule.locatesClient(),
                 /* area= */ null,
                 publication ->
                         write(0, message, key, publishing.retainedIfItFits(client.chargedUser(), key, publication)));
@@ -236,9 +245,14 @@ final class InboundPublishes implements PublishIntake {
         CompletableFuture<Void> of(Publication publication) throws RefusedException;
     }
 
-    /** Gives a message its location and writes it. If the location is that of the publisher, the client moves too. */
-    private CompletableFuture<Void> place(Authorized authorized, @Nullable String area, Write write)
-            throws RefusedException {
+    /**
+     * Gives a message its location and writes it. If the location is that of the publisher, the client moves too.
+     *
+     * @param locatesClient whether the message's device rule says that the client is the entity
+     * @param area the encoded area if the message's geofence is an entity; otherwise null
+     */
+    private CompletableFuture<Void> place(
+            Authorized authorized, boolean locatesClient, @Nullable String area, Write write) throws RefusedException {
         if (authorized.isReplayed()) {
             replayPermit = publishing.replayPermit();
         } else {
@@ -253,10 +267,12 @@ final class InboundPublishes implements PublishIntake {
         Placement own = reader.placement(authorized, area);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
         CompletableFuture<Void> stored = write.of(publication);
-        if (own.location() == null || !authorized.isAboutPublisher()) {
+        boolean isEntity = locatesClient && authorized.isAboutEntityOfRule();
+        if (own.location() == null || !(isEntity || authorized.isAboutPublisher())) {
             return stored;
         }
-        CompletableFuture<Void> moved = location.move(own.location());
+        CompletableFuture<Void> moved =
+                isEntity ? location.moveWithEntity(authorized.key(), own.location()) : location.move(own.location());
         return stored.thenCompose(done -> moved);
     }
 

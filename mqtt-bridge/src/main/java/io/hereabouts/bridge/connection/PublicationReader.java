@@ -58,6 +58,12 @@ final class PublicationReader {
         boolean isAboutPublisher() {
             return !isReplayed && !Keys.isEntity(key) && !ofRule.isAboutEntity();
         }
+
+        /** Returns whether the message is live, and no user property has replaced the entity of its device rule. */
+        boolean isAboutEntityOfRule() {
+            EntityId entity = ofRule.entity();
+            return !isReplayed && entity != null && key.equals(entity.value());
+        }
     }
 
     private static final String ID_SECRET = UUID.randomUUID().toString();

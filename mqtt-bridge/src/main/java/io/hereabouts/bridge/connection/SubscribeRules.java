@@ -151,7 +151,7 @@ final class SubscribeRules {
         }
         NamedFilter parsed;
         try {
-            parsed = named.parse(subscribed.topicFilter());
+            parsed = named.parse(subscribed.topicFilter(), client.id(), client.chargedUser());
         } catch (IllegalArgumentException e) {
             return new Refuse(
                     "named_subscription", ReasonCode.TOPIC_FILTER_INVALID, filter.text() + ": " + e.getMessage());

@@ -9,6 +9,7 @@ import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed topic filter of a named subscription, such as {@code hereabouts/in/depot/enter/bus/#}. Immutable.
@@ -24,14 +25,13 @@ public record NamedFilter(TopicFilter topicFilter, ConstraintParser.Valid named)
      * hereabouts/in/<name>/<event or +>/<topic filter>} and {@code hereabouts/in/<name>/#}.
      *
      * @param subscribed begins with {@link TopicName#NAMED}
-     * @throws IllegalArgumentException if the name or event is unknown, or no valid topic filter follows
+     * @param user the client's authenticated user; null or empty if there is none
+     * @throws IllegalArgumentException if the name or event is unknown, if no valid topic filter follows, or if the
+     *     client has no valid value for a placeholder
      */
-    public static NamedFilter parse(TopicFilter subscribed, DeviceRules rules) {
+    public static NamedFilter parse(TopicFilter subscribed, DeviceRules rules, String client, @Nullable String user) {
         String[] levels = subscribed.value().substring(TopicName.NAMED.length()).split("/", 2);
-        ConstraintParser.Valid valid = rules.subscriptions().get(levels[0]);
-        if (valid == null) {
-            throw new IllegalArgumentException("the rules have no subscription named '" + levels[0] + "'");
-        }
+        ConstraintParser.Valid valid = rules.subscriptionFor(levels[0], client, user);
         String prefix = TopicName.NAMED + levels[0];
         Detection detection = valid.constraint().detection();
         if (detection != null && levels.length == 2 && !levels[1].equals("#")) {

@@ -80,8 +80,8 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
      * Parses the topic filter of a named subscription against the current rules; see {@link NamedFilter#parse}.
      * Thread-safe.
      */
-    public NamedFilter parse(TopicFilter subscribed) {
-        return NamedFilter.parse(subscribed, devices.current());
+    public NamedFilter parse(TopicFilter subscribed, String client, @Nullable String user) {
+        return NamedFilter.parse(subscribed, devices.current(), client, user);
     }
 
     @Override
@@ -110,15 +110,16 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         if (served == null || !served.constraint().isByTopic() || underWay.contains(key)) {
             return;
         }
+        StoredAdmission admission = clients.of(key.client()).admission();
+        String user = admission == null ? clients.userOf(key.client()) : admission.getUser();
         NamedFilter filter;
         try {
-            filter = parse(served.subscribed().topicFilter());
+            filter = parse(served.subscribed().topicFilter(), key.client(), user);
         } catch (IllegalArgumentException e) {
             suspend(served, String.valueOf(e.getMessage()), service);
             return;
         }
         Constraint wanted = filter.named().constraint();
-        StoredAdmission admission = clients.of(key.client()).admission();
         boolean awaitsAcl = admission == null && security.access().isPresent();
         if (awaitsAcl || wanted.demandsSame(served.constraint())) {
             return;

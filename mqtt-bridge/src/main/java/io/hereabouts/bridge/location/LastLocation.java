@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param receivedAt when an edge received the report; {@link Long#MAX_VALUE} for a pinned location
  * @param isGateway whether the client's connection has named several entities, so that the location applies to none of
  *     them; not stored with the session
+ * @param entity the id of the entity whose position this is; null if the client has reported the location for itself;
+ *     not stored with the session
  */
-public record LastLocation(Location location, float accuracy, long time, long receivedAt, boolean isGateway) {
+public record LastLocation(
+        Location location, float accuracy, long time, long receivedAt, boolean isGateway, @Nullable String entity) {
 
     /**
      * Returns the client's location after a new report, which is {@code last} if the report is older than that.
@@ -33,7 +36,8 @@ public record LastLocation(Location location, float accuracy, long time, long re
                 : MessageTime.of(dated.getAsLong(), now, /* isLive= */ true, last == null ? 0 : last.time);
         return last != null && last.isNewerThan(time, dated.isPresent()) && !MessageTime.isAhead(last.time, now)
                 ? last
-                : new LastLocation(report.location(), report.accuracy(), time, now, /* isGateway= */ false);
+                : new LastLocation(
+                        report.location(), report.accuracy(), time, now, /* isGateway= */ false, /* entity= */ null);
     }
 
     private boolean isNewerThan(long other, boolean isDated) {
@@ -49,11 +53,22 @@ public record LastLocation(Location location, float accuracy, long time, long re
 
     /** Creates a fixed location that the security file assigns to a user. Such a location never expires. */
     public static LastLocation pinned(Location location) {
-        return new LastLocation(location, 0, 0, Long.MAX_VALUE, /* isGateway= */ false);
+        return new LastLocation(location, 0, 0, Long.MAX_VALUE, /* isGateway= */ false, /* entity= */ null);
     }
 
     public LastLocation withGateway(boolean isGateway) {
-        return isGateway == this.isGateway ? this : new LastLocation(location, accuracy, time, receivedAt, isGateway);
+        return isGateway == this.isGateway
+                ? this
+                : new LastLocation(location, accuracy, time, receivedAt, isGateway, entity);
+    }
+
+    public LastLocation ofEntity(String id) {
+        return new LastLocation(location, accuracy, time, receivedAt, isGateway, id);
+    }
+
+    /** Returns false if this is the position of an entity, and a message with this key is not about that entity. */
+    public boolean appliesTo(String key) {
+        return entity == null || entity.equals(key);
     }
 
     /**
@@ -81,7 +96,8 @@ public record LastLocation(Location location, float accuracy, long time, long re
                 stored.getAccuracy(),
                 stored.getTime(),
                 stored.getReceivedAt(),
-                /* isGateway= */ false);
+                /* isGateway= */ false,
+                /* entity= */ null);
     }
 
     public StoredLocation toRecord() {

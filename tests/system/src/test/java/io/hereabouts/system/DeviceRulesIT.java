@@ -61,6 +61,18 @@ class DeviceRulesIT {
             publish:
               - {topic: '{kind}/state', entity: '{kind}/{username}'}
               - %s
+              - topic: 'van/{id}'
+                entity: 'van/{id}'
+                location: {lon: /lon, lat: /lat}
+                time: /t
+                locates-client: true
+              - topic: 'raw/{id}'
+                to: 'readings/{id}'
+                entity: 'van/{id}'
+                location: {lon: /lon, lat: /lat}
+                time: /t
+                locates-client: true
+              - {topic: 'bus/{id}', entity: 'bus/{id}', location: {lon: /lon, lat: /lat}}
               - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}
               - topic: 'owntracks/{user}/{device}'
                 entity: 'phone/{user}'
@@ -74,7 +86,11 @@ class DeviceRulesIT {
                   lon: payload.pos.split(',')[1]
                   accuracy: /acc
                 time: /ts
+            subscriptions:
+              near: {geofence: 'AROUND (500)'}
             """;
+    private static final String BERLIN = "{\"lon\":13.4,\"lat\":52.5,\"t\":1700000002}";
+    private static final String EARLIER_IN_PARIS = "{\"lon\":2.3,\"lat\":48.8,\"t\":1700000001}";
     private static final String IN_BERLIN =
             "{\"_type\":\"location\",\"lon\":13.4,\"lat\":52.5,\"tst\":1700000000,\"acc\":12}";
 
@@ -118,6 +134,65 @@ class DeviceRulesIT {
     void stop() {
         clients.close();
         running.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"van/7", "raw/7"})
+    void shouldReachAVanWhereItsNewestFixIs(String topic) {
+        List<String> van = mosquitto("sub", "-i", "van7", "-c", "-t", "commands", "-t", "hereabouts/in/near/hazards");
+        publish(topic, BERLIN, "-i", "van7", "-c");
+        publish(topic, EARLIER_IN_PARIS, "-i", "van7", "-c");
+        Command.run(Stream.concat(van.stream(), Stream.of("-E")).toList()).requireSuccess();
+        MqttTestClient office = subscriber("unused");
+
+        office.publish("commands", QOS_1, "to Paris", "geofence", "CIRCLE (2.3 48.8, 500)");
+        office.publish("hazards", QOS_1, "far", "location", "POINT (13.42 52.5)");
+        office.publish("commands", QOS_1, "to Berlin", "geofence", "CIRCLE (13.4 52.5, 500)");
+        office.publish("hazards", QOS_1, "near", "location", "POINT (13.401 52.5)");
+
+        van.addAll(List.of("-C", "2", "-W", "30"));
+        assertThat(Command.run(van).requireSuccess().lines()).containsExactly("to Berlin", "near");
+    }
+
+    @Test
+    void shouldLocateNoGatewayAndNoPinnedClient() throws Exception {
+        MqttTestClient van = subscriber("commands");
+        van.publish("van/1", QOS_1, BERLIN);
+        MqttTestClient gateway = subscriber("commands");
+        gateway.publish("hereabouts/location", QOS_1, "geo:1,1", "event-time", "2020-01-01T00:00:00Z");
+        gateway.publish("van/2", QOS_1, BERLIN);
+        gateway.publish("status", QOS_1, "");
+        gateway.publish("raw/3", QOS_1, BERLIN);
+        gateway.publish("van/2", QOS_1, BERLIN);
+        MqttTestClient other = subscriber("commands");
+        other.publish("van/4", QOS_1, BERLIN, "replayed", "true");
+        other.publish("van/4", QOS_1, BERLIN, "entity", "bus/4");
+        other.publish("bus/4", QOS_1, BERLIN);
+        MqttTestClient pinned = clients.add(MqttTestClient.builder(stack.mqttPort(), "mast")
+                .credentials("mast", "secret")
+                .build()
+                .connect());
+        pinned.subscribe("commands", QOS_1);
+        assertThat(pinned.publishAsync("van/5", 1, BERLIN).join().code()).isEqualTo(0x87);
+        MqttTestClient office = subscriber("unused");
+
+        office.publish("commands", QOS_1, "to Berlin", "geofence", "CIRCLE (13.4 52.5, 500)");
+        office.publish("commands", QOS_1, "to the mast", "geofence", "CIRCLE (1 1, 500)");
+        office.publish("commands", QOS_1, "to all");
+
+        awaitPayloads(van, "to Berlin", "to all");
+        awaitPayloads(gateway, "to the mast", "to all");
+        awaitPayloads(pinned, "to the mast", "to all");
+        awaitPayloads(other, "to all");
+        assertThat(locationsInKafka("status")).containsOnlyNulls();
+    }
+
+    @Test
+    void shouldNotLendThePositionOfAnEntityToAnotherInTheNextConnection() throws Exception {
+        publish("van/1", BERLIN, "-i", "gateway", "-c");
+        publish("van/2", "{}", "-i", "gateway", "-c");
+
+        assertThat(locationsInKafka("van/2")).containsOnlyNulls();
     }
 
     @Test

@@ -381,6 +381,78 @@ class NamedSubscriptionIT {
     }
 
     @Test
+    void shouldGiveEachClientItsOwnNeighborhoodAlsoAfterAChangeAndAMove() throws Exception {
+        define("mine", besideZone("{clientid}"));
+        String center = numberOf(TwoEdges.CITY.centralZone());
+        String neighbor = numberOf(TwoEdges.neighbor());
+        var ofCenter = mosquitto(center, IN + "mine/own", 1);
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(open.port(), neighbor)).startSession(600);
+        before.subscribe(IN + "mine/own", QOS_1);
+        before.disconnect();
+
+        publisher.publish("own", QOS_1, "center", "entity", TwoEdges.CITY.centralZone());
+        publisher.publish("own", QOS_1, "neighbor", "entity", TwoEdges.neighbor());
+
+        assertThat(ofCenter.join()).containsExactly(IN + "mine/own=neighbor");
+        define("mine", "{neighborhood: " + beside("{clientid}") + ", content-filter: 'payload.speed > 50'}");
+        awaitServed(open, neighbor, each -> each.contentFilter() != null);
+        MqttTestClient after = stack.add(MqttTestClient.create(edge("other").port(), neighbor));
+        assertThat(after.resumeSession(600)).isTrue();
+        publisher.publish("own", QOS_1, "slow", "entity", TwoEdges.CITY.centralZone());
+        publisher.publish("own", QOS_1, SPEED_60, "entity", TwoEdges.CITY.centralZone());
+        awaitReceived(after, IN + "mine/own=center", IN + "mine/own=" + SPEED_60);
+    }
+
+    @Test
+    void shouldKeepMembersOfAGroupApartIfTheirNeighborhoodsDiffer() throws Exception {
+        define("mine", besideZone("{clientid}"));
+        MqttTestClient center = stack.client(open.port(), numberOf(TwoEdges.CITY.centralZone()));
+        MqttTestClient neighbor = stack.client(open.port(), numberOf(TwoEdges.neighbor()));
+        center.subscribe("$share/g/" + IN + "mine/own", QOS_1);
+        neighbor.subscribe("$share/g/" + IN + "mine/own", QOS_1);
+
+        publish("own", "1", PARIS);
+        publish("own", "2", PARIS);
+
+        awaitReceived(center, IN + "mine/own=1", IN + "mine/own=2");
+    }
+
+    @Test
+    void shouldAuthorizeTheNeighborhoodThatAPlaceholderGives() throws Exception {
+        String user = numberOf(TwoEdges.CITY.centralZone());
+        String other = numberOf(TwoEdges.neighbor());
+        String yaml =
+                """
+                users: {'%s': {password: '%s', roles: [own]}}
+                anonymous: {roles: [own]}
+                neighborhoods: {beside: %s}
+                roles: {own: {subscribe: [{topics: [own], within: {neighborhoods: [beside]}}]}}
+                """
+                        .formatted(user, Passwords.cheapHash("secret"), beside("${username}"));
+        names.put("user", besideZone("{username}"));
+        define("client", besideZone("{clientid}"));
+        Edge edge = edge("own", "security.file=" + Files.writeString(directory.resolve("own.yaml"), yaml));
+        MqttTestClient client = stack.add(MqttTestClient.builder(edge.port(), other)
+                .credentials(user, "secret")
+                .build()
+                .connect());
+        MqttTestClient anonymous = stack.client(edge.port(), user);
+
+        assertThat(FieldStack.subscribe(client, IN + "client/own").code()).isEqualTo(0x87);
+        assertThat(FieldStack.subscribe(anonymous, IN + "client/own").code()).isEqualTo(0x87);
+        assertThat(FieldStack.subscribe(anonymous, IN + "user/own").code()).isEqualTo(0x8F);
+        client.subscribe(IN + "user/own", QOS_1);
+        publish("own", "granted", PARIS);
+        awaitReceived(client, IN + "user/own=granted");
+
+        define("user", besideZone("{clientid}"));
+        awaitServed(edge, other, Constraint::isSuspended);
+        define("user", besideZone("{username}"));
+        awaitServed(edge, other, each -> !each.isSuspended());
+    }
+
+    @Test
     void shouldAuthorizeWithoutThePrefixAndAgainAfterAChange() throws Exception {
         MqttTestClient client = stack.client(secured.port(), "reader");
         assertThat(FieldStack.subscribe(client, IN + "granted/private/#").code())
@@ -542,6 +614,19 @@ class NamedSubscriptionIT {
                         .toList());
         awaitServed(open, client, any -> true);
         return lines;
+    }
+
+    private static String numberOf(String zone) {
+        return zone.substring("zone/".length());
+    }
+
+    /** Returns the descriptor of the zones that touch the zone with this number. */
+    private static String beside(String number) {
+        return TwoEdges.neighborhood().replace(TwoEdges.CITY.centralZone(), "zone/" + number);
+    }
+
+    private static String besideZone(String number) {
+        return "{neighborhood: " + beside(number) + "}";
     }
 
     private static boolean isInFrankfurt(Constraint constraint) {

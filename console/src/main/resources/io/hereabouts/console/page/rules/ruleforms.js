@@ -85,6 +85,7 @@ const TYPES = {
             }
         },
     },
+    flag: { read: (value) => (value === true ? 'true' : ''), write: () => true },
     list: { read: joined, write: itemsOf },
     events: { read: joined, write: (text) => text },
     collection: { read: scalar, write: (text) => text },
@@ -466,6 +467,14 @@ export const FORMS = {
             },
             { name: 'location.lat', label: 'Latitude', example: '/lat' },
             { name: 'location.lon', label: 'Longitude', example: '/lon' },
+            {
+                name: 'locates-client',
+                label: 'Who publishes these messages',
+                type: 'flag',
+                options: { '': 'A gateway or a server', true: 'The device itself' },
+                hint: 'The device itself also receives the messages that are sent to an area around its position.',
+                when: (values) => Boolean(values['location.lat']),
+            },
             { name: 'time', label: 'Time of the measurement', example: '/time', isRare: true },
             { name: 'time-format', label: 'Format of that time', isRare: true },
             { name: 'time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },

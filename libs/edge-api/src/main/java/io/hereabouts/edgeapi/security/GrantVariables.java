@@ -1,5 +1,6 @@
 package io.hereabouts.edgeapi.security;
 
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import java.util.Optional;
 
@@ -35,6 +36,16 @@ final class GrantVariables {
                     : identity.user().orElse("");
             return isSafeValue(value) ? value : null;
         });
+    }
+
+    /** Fills in the references of a neighborhood. Returns empty if a value is missing, unsafe or too long. */
+    static Optional<NeighborhoodDescriptor> fill(NeighborhoodDescriptor neighborhood, Identity identity) {
+        try {
+            return Optional.of(neighborhood.replaceInReferences(
+                    id -> fill(parse(id), identity).orElseThrow(IllegalArgumentException::new)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isSafeValue(String value) {

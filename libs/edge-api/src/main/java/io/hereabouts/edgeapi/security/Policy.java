@@ -122,7 +122,7 @@ record Policy(
     boolean names(Admission admission, NeighborhoodId neighborhood) {
         return rolesOf(admission)
                 .flatMap(role -> role.subscribe().stream())
-                .anyMatch(grant -> grant.within() instanceof SubscribeScope.Some some
+                .anyMatch(grant -> grant.scopeOf(admission.identity()) instanceof SubscribeScope.Some some
                         && some.neighborhoods().contains(neighborhood));
     }
 

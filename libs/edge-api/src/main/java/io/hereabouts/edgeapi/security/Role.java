@@ -3,6 +3,7 @@ package io.hereabouts.edgeapi.security;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Template;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
@@ -67,13 +68,34 @@ record Role(
      * An entry under {@code subscribe} in a role.
      *
      * @param geofences whether subscriptions may have a geofence
+     * @param personal the neighborhoods of {@code within} whose references have variables
      * @param groups the share names that the grant reserves
      */
-    record SubscribeGrant(List<Template> topics, SubscribeScope within, boolean geofences, List<ReservedGroup> groups) {
+    record SubscribeGrant(
+            List<Template> topics,
+            SubscribeScope within,
+            List<NeighborhoodDescriptor> personal,
+            boolean geofences,
+            List<ReservedGroup> groups) {
+
+        /**
+         * Returns the scope with the client's own neighborhoods added. The unfilled neighborhoods stay in it, because
+         * an empty list would allow every neighborhood.
+         */
+        SubscribeScope scopeOf(Identity identity) {
+            if (personal.isEmpty() || !(within instanceof SubscribeScope.Some some)) {
+                return within;
+            }
+            List<NeighborhoodId> ids = new ArrayList<>(some.neighborhoods());
+            personal.forEach(each -> GrantVariables.fill(each, identity).ifPresent(own -> ids.add(own.id())));
+            return new SubscribeScope.Some(ids, some.categories());
+        }
 
         private Optional<Acl.Subscribe> of(Identity identity) {
             List<TopicFilter> filters = filters(topics, identity);
-            return filters.isEmpty() ? Optional.empty() : Optional.of(new Acl.Subscribe(filters, within, geofences));
+            return filters.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Acl.Subscribe(filters, scopeOf(identity), geofences));
         }
 
         boolean allowsGroup(Identity identity, String shareName, TopicFilter filter) {

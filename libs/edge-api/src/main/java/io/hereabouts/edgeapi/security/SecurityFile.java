@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,8 +139,18 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         List<Role.SubscribeGrant> subscribe = new ArrayList<>();
         for (StrictObject grant : written.list("subscribe")) {
             SubscribeScope within = within(grant, named);
+            List<NeighborhoodDescriptor> personal = named.values().stream()
+                    .filter(each -> each.canonicalText().contains("${")
+                            && within instanceof SubscribeScope.Some some
+                            && some.neighborhoods().contains(each.id()))
+                    .sorted(Comparator.comparing(NeighborhoodDescriptor::canonicalText))
+                    .toList();
             subscribe.add(new Role.SubscribeGrant(
-                    topics(grant), within, grant.flag("geofences"), grant.allParsed("groups", ReservedGroup::parse)));
+                    topics(grant),
+                    within,
+                    personal,
+                    grant.flag("geofences"),
+                    grant.allParsed("groups", ReservedGroup::parse)));
             grant.refuseUnknownKeys();
         }
         boolean relays = written.flag("relays");

@@ -34,7 +34,18 @@ public final class ConstraintParser {
      *
      * @param descriptor the parsed neighborhood, which the client's ACL must allow; empty without a neighborhood
      */
-    public record Valid(Constraint constraint, Optional<NeighborhoodDescriptor> descriptor) implements Result {}
+    public record Valid(Constraint constraint, Optional<NeighborhoodDescriptor> descriptor) implements Result {
+
+        /** Returns a result with another neighborhood, and with the same name and other conditions. */
+        public Valid withDescriptor(NeighborhoodDescriptor other) {
+            return inNeighborhood(
+                    ((Constraint.Named) constraint).id(),
+                    other,
+                    constraint.geofence(),
+                    constraint.contentFilter(),
+                    constraint.detection());
+        }
+    }
 
     /**
      * The result for invalid user properties, which makes the edge refuse the SUBSCRIBE.
@@ -156,19 +167,22 @@ public final class ConstraintParser {
             return new Valid(Constraint.of(id, region, "", geofence, filter, detection), Optional.empty());
         }
         try {
-            NeighborhoodDescriptor descriptor = descriptors.parse(text.get());
-            return new Valid(
-                    Constraint.of(
-                            id,
-                            descriptor.takesAnyEntity() ? Region.EARTH.id() : descriptor.id(),
-                            descriptor.canonicalText(),
-                            geofence,
-                            filter,
-                            detection),
-                    Optional.of(descriptor));
+            return inNeighborhood(id, descriptors.parse(text.get()), geofence, filter, detection);
         } catch (InvalidDescriptorException e) {
             return new Invalid("descriptor", names.neighborhood() + ": " + e.getMessage());
         }
+    }
+
+    private static Valid inNeighborhood(
+            Constraint.@Nullable Name id,
+            NeighborhoodDescriptor descriptor,
+            @Nullable Geofence geofence,
+            @Nullable ContentFilter filter,
+            @Nullable Detection detection) {
+        NeighborhoodId routedBy = descriptor.takesAnyEntity() ? Region.EARTH.id() : descriptor.id();
+        return new Valid(
+                Constraint.of(id, routedBy, descriptor.canonicalText(), geofence, filter, detection),
+                Optional.of(descriptor));
     }
 
     /**

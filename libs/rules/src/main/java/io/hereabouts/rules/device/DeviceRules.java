@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,8 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
     private static final int MAX_PUBLISH_RULES = 500;
 
     private static final int MAX_SUBSCRIPTIONS = 1_000;
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(clientid|username)}");
 
     public DeviceRules {
         publish = List.copyOf(publish);
@@ -88,6 +92,36 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
             return Optional.empty();
         }
         return Optional.of((ConstraintParser.Valid) result);
+    }
+
+    /**
+     * Returns a named subscription for one client, with <code>{clientid}</code> and <code>{username}</code> replaced in
+     * the references of its neighborhood. A value becomes part of an entity id, and is never parsed. The result must
+     * be authorized as if the client had sent it, because a client chooses its own id.
+     *
+     * @param user the authenticated user; null or empty if there is none
+     * @throws IllegalArgumentException if the name is unknown, or if a value is missing or gives an invalid entity id
+     */
+    public ConstraintParser.Valid subscriptionFor(String name, String client, @Nullable String user) {
+        ConstraintParser.Valid written = subscriptions.get(name);
+        if (written == null) {
+            throw new IllegalArgumentException("the rules have no subscription named '" + name + "'");
+        }
+        if (!PLACEHOLDER.matcher(written.constraint().descriptor()).find()) {
+            return written;
+        }
+        return written.withDescriptor(
+                written.descriptor().orElseThrow().replaceInReferences(id -> fill(id, client, user)));
+    }
+
+    private static String fill(String reference, String client, @Nullable String user) {
+        return PLACEHOLDER.matcher(reference).replaceAll(found -> {
+            String value = found.group(1).equals("clientid") ? client : user;
+            if (value == null || value.isEmpty()) {
+                throw new IllegalArgumentException("{username} needs a user whom a security file has authenticated");
+            }
+            return Matcher.quoteReplacement(value);
+        });
     }
 
     /**

@@ -16,6 +16,7 @@ public final class PublishRule {
     private final String path;
     private final TopicPattern topic;
     private final Mapping mapping;
+    private final boolean locatesClient;
 
     /** Parses a rule. Problems are recorded in {@code written}; after a problem, the rule must not be used. */
     PublishRule(StrictObject written) {
@@ -27,6 +28,10 @@ public final class PublishRule {
         List<String> wildcards = pattern.map(TopicPattern::variables)
                 .orElseGet(() -> TopicPattern.namesIn(written.text("topic").orElse("")));
         this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER), wildcards);
+        this.locatesClient = written.flag("locates-client");
+        if (locatesClient && !written.has("location")) {
+            written.problem("location", "is missing; 'locates-client' needs a position");
+        }
         written.refuseUnknownKeys();
     }
 
@@ -91,6 +96,11 @@ public final class PublishRule {
         /** Returns whether the rule adds an entity to the message itself, if the message has the values for that. */
         public boolean isAboutEntity() {
             return !derives() && mapping.hasEntity();
+        }
+
+        /** Returns whether the rule says that the client is the entity, so that both have the same position. */
+        public boolean locatesClient() {
+            return locatesClient;
         }
 
         /** Returns what the rule adds to the message itself, which is nothing if the rule {@link #derives}. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,13 +40,36 @@ final class EntityGuess {
     }
 
     String template() {
-        Optional<String> column = example.idColumn();
-        // A rule that has failed has looked for the id outside the topic name, probably for a reason.
-        boolean prefersPayload = column.isPresent() && example.source().failure() != null;
-        if (!pattern.variables().isEmpty() && !prefersPayload) {
-            return fromTopic();
+        return idInPayload()
+                .map(this::fromPayload)
+                .orElseGet(() -> pattern.variables().isEmpty() ? fromConnection() : fromTopic());
+    }
+
+    /**
+     * Returns whether each client seems to publish for one entity. An id in the payload is typical of a gateway, unless
+     * the client id contains it.
+     */
+    boolean isClient() {
+        Optional<String> column = idInPayload();
+        if (column.isPresent() && !example.message().client().contains(example.value(column.get()))) {
+            return false;
         }
-        return column.map(this::fromPayload).orElseGet(this::fromConnection);
+        Function<Example, Object> id = each -> column.isPresent()
+                ? each.value(column.get())
+                : Objects.requireNonNullElse(pattern.match(each.message().topic()), List.of());
+        return all.stream()
+                .collect(Collectors.groupingBy(
+                        each -> each.message().client(), Collectors.mapping(id, Collectors.toSet())))
+                .values()
+                .stream()
+                .allMatch(ids -> ids.size() == 1);
+    }
+
+    /** A rule that has failed has looked for the id outside the topic name, probably for a reason. */
+    private Optional<String> idInPayload() {
+        return pattern.variables().isEmpty() || example.source().failure() != null
+                ? example.idColumn()
+                : Optional.empty();
     }
 
     private String fromTopic() {

@@ -170,14 +170,16 @@ public record RuleGuess(
     private static Map<String, Object> rule(
             String pattern, Example example, List<Example> all, Optional<PositionGuess> position, List<String> doubts) {
         Map<String, Object> rule = new LinkedHashMap<>(Map.of("topic", pattern));
-        rule.put(
-                "entity",
-                new EntityGuess(new TopicPattern(pattern), example, all, position.isPresent(), doubts).template());
+        var entity = new EntityGuess(new TopicPattern(pattern), example, all, position.isPresent(), doubts);
+        rule.put("entity", entity.template());
         position.ifPresentOrElse(
                 found -> rule.put("location", location(example, found, doubts)),
                 () -> doubts.add(whyNoPosition(example) + ". Without a position, the entity is where the"
                         + " world model has it, so \"entity\" must produce the ids of the world model."));
         FixTimeGuess.of(example).ifPresent(time -> doubts.addAll(time.addTo(rule, example)));
+        if (position.isPresent() && entity.isClient()) {
+            rule.put("locates-client", true);
+        }
         return rule;
     }
 
@@ -227,7 +229,7 @@ public record RuleGuess(
         }
     }
 
-    /** Writes a mapping or a text in the flow style of YAML. */
+    /** Writes a mapping, a Boolean or a text in the flow style of YAML. */
     private static String yaml(Object value) {
         if (value instanceof Map<?, ?> members) {
             return members.entrySet().stream()
@@ -235,7 +237,7 @@ public record RuleGuess(
                     .collect(Collectors.joining(", ", "{", "}"));
         }
         String text = value.toString();
-        if (text.matches("/[\\w/]+")) {
+        if (value instanceof Boolean || text.matches("/[\\w/]+")) {
             return text;
         }
         return text.contains("'") && !text.contains("\"") && !text.contains("\\")

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.edgeapi.admin.RuleReport;
+import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +37,44 @@ class DeviceRulesTest {
 
     private static RuleReport example(String topic, String payload) throws Exception {
         return report(Files.readString(Path.of("../../docs/examples/devices.yaml")), topic, payload);
+    }
+
+    private static DeviceRules near(String reference) throws InvalidDocumentException {
+        String yaml =
+                """
+                subscriptions:
+                  near:
+                    neighborhood:
+                      stages: [{references: ['%s'], categories: [road], filter: "properties.a != '{clientid}'"}]
+                    content-filter: topic != '{clientid}'
+                """;
+        return RuleSet.parse(yaml.formatted(reference), DescriptorLimits.DEFAULT)
+                .devices();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "7\",\"zone/1", "7\"]},{\"categories\":[\"x", "\\", "$1", "{username}", "*", "' || '"})
+    void shouldLetAClientIdChangeOnlyAReference(String client) throws Exception {
+        DeviceRules rules = near("{username}/{clientid}");
+        Constraint written = rules.subscriptions().get("near").constraint();
+
+        Constraint own = rules.subscriptionFor("near", client, "ann").constraint();
+
+        NeighborhoodDescriptor resolved = new DescriptorParser(DescriptorLimits.DEFAULT).parse(own.descriptor());
+        assertThat(resolved.stages().get(0).references())
+                .containsExactly(new Reference.ToEntity(EntityId.of("ann/" + client)));
+        assertThat(own.neighborhood()).isEqualTo(resolved.id());
+        assertThat(resolved.replaceInReferences(id -> "{username}/{clientid}").canonicalText())
+                .isEqualTo(written.descriptor());
+        assertThat(own.contentFilter()).isSameAs(written.contentFilter());
+    }
+
+    @Test
+    void shouldRefuseAClientWithoutAValueForAPlaceholder() {
+        assertThatThrownBy(() -> near("zone/{username}").subscriptionFor("near", "c", ""))
+                .hasMessageContaining("{username} needs a user");
+        assertThatThrownBy(() -> near("zone/{clientid}").subscriptionFor("near", "c".repeat(300), null))
+                .hasMessageContaining("entity id has 305 bytes");
     }
 
     @ParameterizedTest

@@ -126,7 +126,7 @@ class RuleGuessTest {
     void shouldGuessARuleFromOneMessage(String topic, String payload, String rule) {
         RuleGuess guess = only(message(topic, RANDOM_CLIENT, payload));
 
-        assertThat(guess.yaml()).isEqualTo(rule);
+        assertThat(guess.yaml().replace(", locates-client: true", "")).isEqualTo(rule);
         assertThat(preview(guess).matches()).isTrue();
         assertThat(preview(guess).problems()).isEmpty();
     }
@@ -138,6 +138,21 @@ class RuleGuessTest {
         assertThat(guess.doubts()).isEmpty();
         assertThat(preview(guess))
                 .isEqualTo(new Preview(true, "gps/van7", 8.6, 49.4, "49.4° N, 8.6° E", null, null, List.of(), null));
+    }
+
+    @Test
+    void shouldLocateTheClientOnlyIfItPublishesForOneEntity() {
+        String withId = "{'id':'van7','lat':49.4,'lon':8.6}";
+
+        assertThat(only(message("gps/van7", "a", FIX), message("gps/van8", "b", FIX))
+                        .yaml())
+                .endsWith("lat: /lat}, locates-client: true}");
+        assertThat(only(message("tracker", "gps-van7", withId)).rule()).containsEntry("locates-client", true);
+        assertThat(List.of(
+                        only(message("gps/van7", "a", FIX), message("gps/van8", "a", FIX)),
+                        only(message("tracker", "server", withId)),
+                        only(message("gps/van7", "a", "{'speed':3}"))))
+                .noneMatch(guess -> guess.rule().containsKey("locates-client"));
     }
 
     @Test
