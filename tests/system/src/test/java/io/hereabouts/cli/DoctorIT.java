@@ -221,11 +221,11 @@ class DoctorIT {
     @Order(3)
     void shouldExplainByTheDeviceRulesOfTheEdge() {
         try (MqttTestClient home = MqttTestClient.connected(mqttPort, "home")) {
-            home.subscribe("owntracks/#", MqttQos.AT_LEAST_ONCE, "geofence", "CIRCLE (1 2, 500)");
+            home.subscribe("pos/#", MqttQos.AT_LEAST_ONCE, "geofence", "CIRCLE (1 2, 500)");
 
-            assertThat(explain("--client", "home", "--topic", "owntracks/ann/a", "-m", "{\"lon\":1,\"lat\":2}")
+            assertThat(explain("--client", "home", "--topic", "pos/7", "-m", "{\"pos\":\"2,1\",\"acc\":5}")
                             .out())
-                    .contains("(owntracks/{user}/{device})", "phone/ann is inside the geofence");
+                    .contains("(pos/{id})", "van/7 is inside the geofence");
             assertThat(explain("--client", "home", "--topic", "cmnd/a").code()).isEqualTo(1);
 
             home.subscribe("cmnd/#", MqttQos.AT_LEAST_ONCE);
