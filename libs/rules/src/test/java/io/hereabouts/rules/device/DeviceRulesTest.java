@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,8 @@ class DeviceRulesTest {
     @ValueSource(strings = {"7", "7\",\"zone/1", "7\"]},{\"categories\":[\"x", "\\", "$1", "{username}", "*", "' || '"})
     void shouldLetAClientIdChangeOnlyAReference(String client) throws Exception {
         DeviceRules rules = near("{username}/{clientid}");
-        Constraint written = rules.subscriptions().get("near").constraint();
+        Constraint written =
+                Objects.requireNonNull(rules.subscriptions().get("near")).constraint();
 
         Constraint own = rules.subscriptionFor("near", client, "ann").constraint();
 
