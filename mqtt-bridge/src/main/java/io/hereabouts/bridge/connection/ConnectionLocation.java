@@ -150,9 +150,8 @@ final class ConnectionLocation {
         if (isGateway || next.equals(last)) {
             return DONE;
         }
-        if (last == null || last.entity() == null) {
-            beforeEntity = last;
-        }
+        // After a second position of the entity, the client's earlier location is too old to return to.
+        beforeEntity = (last == null || last.entity() == null) ? last : null;
         last = next.ofEntity(key);
         return schedule();
     }

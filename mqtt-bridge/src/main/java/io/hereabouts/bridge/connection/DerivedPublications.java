@@ -111,6 +111,14 @@ final class DerivedPublications {
         return new Progress(job.sent, job.stored);
     }
 
+    /** Charges bytes that the edge adds to a message to the rate limit, so that the user's next PUBLISH waits. */
+    void chargeRate(Client client, int bytes) {
+        RateQuotas.Quota rate = rateOf.apply(client);
+        if (rate != null) {
+            rate.delayConnectsUntil(rate.reserve(bytes));
+        }
+    }
+
     /** The work on one message. Its steps run one after the other, on changing threads. */
     private final class Job {
         private final Client client;

@@ -214,6 +214,7 @@ final class InboundPublishes implements PublishIntake {
             return CompletableFuture.failedFuture(
                     new RefusedException(Reason.GEOFENCE, reader.names().geofence() + ": " + e.getMessage()));
         }
+        derived.chargeRate(client, text.length());
         long bytes = (long) text.length() + message.payload().remaining();
         CompletableFuture<String> ready = new CompletableFuture<>();
         if (turn.tryAcquire(bytes)) {

@@ -5,6 +5,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.LocationIndex;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,12 +73,14 @@ public final class ClientLocations {
     /**
      * Returns the same location as {@link #of}, with its accuracy and time, or null.
      *
-     * @param forEntity whether the location is needed for a message about an entity. The result is then null for a
-     *     gateway, which is a client that publishes for several entities.
+     * @param key the key of the message that needs the location. The result is null if the location is that of another
+     *     entity, or if the message is about an entity and the client publishes for several entities.
      */
-    public @Nullable ReportedLocation reportedBy(String client, boolean forEntity) {
+    public @Nullable ReportedLocation reportedBy(String client, String key) {
         LastLocation found = of(client) == null ? null : last.get(client);
-        return found == null || (forEntity && found.isGateway()) ? null : found.reported();
+        return (found == null || !found.appliesTo(key) || (Keys.isEntity(key) && found.isGateway()))
+                ? null
+                : found.reported();
     }
 
     /**

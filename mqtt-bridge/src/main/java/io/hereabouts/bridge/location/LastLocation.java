@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param receivedAt when an edge received the report; {@link Long#MAX_VALUE} for a pinned location
  * @param isGateway whether the client's connection has named several entities, so that the location applies to none of
  *     them; not stored with the session
- * @param entity the id of the entity whose position this is; null if the client has reported the location for itself;
- *     not stored with the session
+ * @param entity the id of the entity whose position this is; null if the client has reported the location for itself
  */
 public record LastLocation(
         Location location, float accuracy, long time, long receivedAt, boolean isGateway, @Nullable String entity) {
@@ -97,11 +96,11 @@ public record LastLocation(
                 stored.getTime(),
                 stored.getReceivedAt(),
                 /* isGateway= */ false,
-                /* entity= */ null);
+                stored.getEntity());
     }
 
     public StoredLocation toRecord() {
         return new StoredLocation(
-                location.lon(), location.lat(), accuracy, time, receivedAt, /* unconfirmedTime= */ 0L);
+                location.lon(), location.lat(), accuracy, time, receivedAt, /* unconfirmedTime= */ 0L, entity);
     }
 }

@@ -488,8 +488,8 @@ final class SessionLifecycle {
         }
 
         @Override
-        public @Nullable ReportedLocation location(boolean forEntity) {
-            return table.locations().reportedBy(own.client, forEntity);
+        public @Nullable ReportedLocation location(String key) {
+            return table.locations().reportedBy(own.client, key);
         }
 
         @Override

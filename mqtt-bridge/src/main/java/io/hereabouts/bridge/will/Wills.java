@@ -5,7 +5,6 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.geometry.ReportedLocation;
-import io.hereabouts.schemas.kafka.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,11 +40,10 @@ public final class Wills {
         /**
          * Returns the client's last reported location, or null if there is none.
          *
-         * @param forEntity whether the will is about an entity. If so, the result is null for a client that has
-         *     published about several entities (a gateway), because its location is not that of the entity.
+         * @param key the will's key. The result is null if the client's location does not apply to its entity.
          */
         @Nullable
-        ReportedLocation location(boolean forEntity);
+        ReportedLocation location(String key);
 
         /**
          * Stores the client's session, and then runs the task. If another edge has claimed the client id in the
@@ -266,7 +264,7 @@ public final class Wills {
 
     private void confirmAndPublish(Entry entry) {
         // The client's location is copied into the will now, because the location is deleted when the session ends.
-        entry.will = entry.will.at(entry.owner.location(Keys.isEntity(entry.will.key())));
+        entry.will = entry.will.at(entry.owner.location(entry.will.key()));
         setState(entry, State.CONFIRMING);
         entry.owner.whenStored(() -> {
             if (entry.state == State.CONFIRMING) {

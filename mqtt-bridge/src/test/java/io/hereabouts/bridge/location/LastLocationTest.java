@@ -80,4 +80,14 @@ class LastLocationTest {
         assertThat(locations.of("old")).isNull();
         assertThat(locations.of("pinned")).isEqualTo(B);
     }
+
+    @Test
+    void shouldRememberInTheStoredSessionWhoseLocationItIs() {
+        LastLocation ofVan = LastLocation.pinned(new Location(13.4, 52.5)).ofEntity("van/1");
+
+        LastLocation restored = LastLocation.of(ofVan.toRecord());
+
+        assertThat(restored.appliesTo("van/1")).isTrue();
+        assertThat(restored.appliesTo("van/2")).isFalse();
+    }
 }

@@ -38,7 +38,7 @@ class WillsTest implements Wills.Owner {
     private int notifications;
 
     @Override
-    public @Nullable ReportedLocation location(boolean forEntity) {
+    public @Nullable ReportedLocation location(String key) {
         return null;
     }
 

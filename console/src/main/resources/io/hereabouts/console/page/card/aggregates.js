@@ -38,7 +38,8 @@ export function addAggregate({ categories: [category], geometry }) {
 export function loadMembers(id) {
     const lists = [...readingsOf(id).keys()].flatMap((topic) => {
         const rule = findRule(book.rules, { key: 'aggregates', name: aggregateOf(topic) ?? '' });
-        return rule?.keys.members && session.permissions.readWorld ? [rule] : [];
+        const { readState, readWorld } = session.permissions;
+        return rule?.keys.members && readState && readWorld ? [rule] : [];
     });
     /** @type {(key: string, value: unknown) => unknown} */
     const withId = (key, value) =>
