@@ -161,7 +161,8 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
         computedAt.put(key, now);
         Result result = aggregate.resultOf(place, all);
-        String text = result.payload() + result.replayedAt();
+        // An unchanged result is repeated for a new or changed alarm, which would otherwise never test it.
+        String text = result.payload() + result.replayedAt() + " " + aggregates.alarmsOn(topicOf(place, rule));
         if (!text.equals(ValueAndTimestamp.getValueOrNull(results.get(key)))) {
             results.put(key, ValueAndTimestamp.make(text, now));
             publish(place, rule, result, now);
@@ -188,9 +189,13 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         return found;
     }
 
+    private static String topicOf(String place, String rule) {
+        return TrackerTopics.AGGREGATES + rule + "/" + TrackerTopics.escape(place);
+    }
+
     private void publish(String place, String rule, Result result, long now) {
         Publication publication = Publication.newBuilder()
-                .setTopic(TrackerTopics.AGGREGATES + rule + "/" + TrackerTopics.escape(place))
+                .setTopic(topicOf(place, rule))
                 .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
                 .setPublisher(TrackerEvent.PUBLISHER)
                 .setEdge("")

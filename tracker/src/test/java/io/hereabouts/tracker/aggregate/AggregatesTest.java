@@ -267,9 +267,11 @@ class AggregatesTest {
 
     @Test
     void shouldRaiseAnAlarmOnAResultAndClearItWithItsPlace() throws Exception {
+        tracker.useRules(PARKING);
+        report("garage/1", "{\"free\": 2}");
+        pass(10);
         tracker.useRules(PARKING
                 + "alarms:\n  full: {topic: '$hereabouts/aggregates/parking/#', raise: payload.free < 3, for: 20}");
-        report("garage/1", "{\"free\": 2}");
 
         pass(40);
 

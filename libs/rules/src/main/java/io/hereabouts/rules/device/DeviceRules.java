@@ -80,6 +80,10 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
             written.textOrJson(key).ifPresent(value -> properties.put(key, List.of(value)));
         }
         written.refuseUnknownKeys();
+        if (properties.getOrDefault(KEYS.geofence(), List.of()).stream()
+                .anyMatch(text -> text.contains("{clientid}") || text.contains("{username}"))) {
+            written.problem(KEYS.geofence(), "has a placeholder, which works only in the references of a neighborhood");
+        }
         if (Stream.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter())
                 .noneMatch(written::has)) {
             written.problem("", "expected neighborhood, geofence or content-filter");
