@@ -362,7 +362,6 @@ class ConsolePageIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldColorImportedDistrictsByTheFreeSpacesOfTheirGarages(@TempDir Path directory) throws Exception {
         openAs("admin", "World");
         importFile(
