@@ -42,7 +42,6 @@ final class EventEndpoints {
 
     private static final int MAX_PER_RULE = 1_000;
 
-    private final HistoryQueries history;
     private final LatestState state;
     private final WorldModel world;
     private final Misspellings misspellings;
@@ -56,19 +55,19 @@ final class EventEndpoints {
             .maximumSize(20_000)
             .build();
 
-    EventEndpoints(HistoryQueries history, LatestState state, WorldModel world) {
-        this.history = history;
+    EventEndpoints(LatestState state, WorldModel world) {
         this.state = state;
         this.world = world;
         this.misspellings = new Misspellings(state, world);
     }
 
-    void visits(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void visits(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         VisitSelection visits = new VisitSelection(
                 parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
-        answer.warnIfEmpty(() -> unknownRule("collection", visits.collection()));
+        answer.warnIfEmpty(() -> unknownRule(history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
@@ -78,7 +77,8 @@ final class EventEndpoints {
     }
 
     /** Compares a name with the recorded events, because the caller may not be allowed to read the rules. */
-    private Optional<String> unknownRule(String parameter, @Nullable String name) throws HistoryException {
+    private static Optional<String> unknownRule(HistoryQueries history, String parameter, @Nullable String name)
+            throws HistoryException {
         if (name == null) {
             return Optional.empty();
         }
@@ -107,7 +107,8 @@ final class EventEndpoints {
                 .put("replayed", visit.replayed());
     }
 
-    void events(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void events(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         EventSelection events = new EventSelection(
                 parameters.openRange(),
                 parameters.id("entity"),
@@ -122,7 +123,7 @@ final class EventEndpoints {
             expected = parameters.range();
             state.missingEvents().ifPresent(answer::warn);
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
-            answer.warnIfEmpty(() -> unknownRule("rule", events.rule()));
+            answer.warnIfEmpty(() -> unknownRule(history, "rule", events.rule()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
             Page<ListedEvent> page =

@@ -3,6 +3,7 @@ package io.hereabouts.console.history;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.Visibilities;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
@@ -18,8 +19,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The endpoints under {@code /api/history}, and {@code /api/events}. This class authorizes the requests, and divides
- * the database's connections among them. Thread-safe.
+ * The endpoints under {@code /api/history}, and {@code /api/events}. This class authorizes the requests, limits each
+ * to the entities that its caller may read, and divides the database's connections among them. Thread-safe.
  */
 public final class HistoryApi {
 
@@ -29,9 +30,12 @@ public final class HistoryApi {
     private static final Duration WAIT = Duration.ofSeconds(15);
 
     private interface Handler {
-        void answer(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception;
+        void answer(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+                throws Exception;
     }
 
+    private final HistoryQueries history;
+    private final Visibilities visibilities;
     private final MessageEndpoints messages;
     private final EventEndpoints events;
 
@@ -44,9 +48,16 @@ public final class HistoryApi {
     /** Limits the costly requests among {@link #queries}, so that the track of one entity need not wait for them. */
     private final Shares scans = new Shares("downloads, spatial and filtered queries of the history", 2, WAIT);
 
-    public HistoryApi(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
-        this.messages = new MessageEndpoints(history, state, world, limits);
-        this.events = new EventEndpoints(history, state, world);
+    public HistoryApi(
+            HistoryQueries history,
+            Visibilities visibilities,
+            LatestState state,
+            WorldModel world,
+            DescriptorLimits limits) {
+        this.history = history;
+        this.visibilities = visibilities;
+        this.messages = new MessageEndpoints(state, world, limits);
+        this.events = new EventEndpoints(state, world);
     }
 
     public void addTo(Routes routes) {
@@ -65,7 +76,9 @@ public final class HistoryApi {
                     new HistoryParameters(request.parameters(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
             var answer = new HistoryAnswer(request, listing, parameters);
             Routes.Endpoint query = permitted -> {
-                handler.answer(permitted, parameters, answer);
+                HistoryQueries visible =
+                        history.limitedTo(visibilities.of(permitted.caller().history()));
+                handler.answer(permitted, visible, parameters, answer);
                 return null;
             };
             Routes.Endpoint limited = isSpatial || answer.isWholeFile() || parameters.has("filter")

@@ -49,29 +49,29 @@ final class MessageEndpoints {
     private static final PositionSource.None NO_POSITIONS =
             new PositionSource.None("; a query of the history cannot follow a moving entity");
 
-    private final HistoryQueries history;
     private final LatestState state;
     private final WorldModel world;
     private final DescriptorLimits limits;
     private final Misspellings misspellings;
 
-    MessageEndpoints(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
-        this.history = history;
+    MessageEndpoints(LatestState state, WorldModel world, DescriptorLimits limits) {
         this.state = state;
         this.world = world;
         this.limits = limits;
         this.misspellings = new Misspellings(state, world);
     }
 
-    void track(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void track(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         EntityId entity =
                 Request.parsed("entity", () -> EntityId.of(request.http().pathParam("entity")));
+        request.caller().requireHistoryOf(entity);
         TimeRange range = parameters.range();
         double tolerance = parameters.tolerance();
         answer.json().put("type", "FeatureCollection");
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
-        answer.warnIfEmpty(() -> otherDay(entity, range));
-        answer.send(coverage(entity, parameters), (after, limit) -> {
+        answer.warnIfEmpty(() -> otherDay(history, entity, range));
+        answer.send(coverage(history, entity, parameters), (after, limit) -> {
             Page<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
             List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
             return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
@@ -79,7 +79,8 @@ final class MessageEndpoints {
     }
 
     /** Points to a time that has data, because the default range misses a replay of an earlier day. */
-    private Optional<String> otherDay(EntityId entity, TimeRange range) throws HistoryException {
+    private static Optional<String> otherDay(HistoryQueries history, EntityId entity, TimeRange range)
+            throws HistoryException {
         return history.lastTime(entity)
                 .filter(last -> last.isBefore(range.from()) || !last.isBefore(range.to()))
                 .map(last -> "the latest recorded message of '" + entity + "' is from " + last + "; ask for that day");
@@ -99,14 +100,15 @@ final class MessageEndpoints {
         return feature;
     }
 
-    void entities(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void entities(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         TimeRange range = parameters.range();
         Area area = area(
                 request,
                 Request.required(
                         "within",
                         parameters.read("within", GeofenceCodec::readSent).orElse(null)));
-        answer.send(coverage(null, parameters), (after, limit) -> {
+        answer.send(coverage(history, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
             Page<Presence> page = history.entities(area, range, last, limit);
             return Pages.Items.of(
@@ -136,22 +138,26 @@ final class MessageEndpoints {
                 : QueryParser.areaOf(entity);
     }
 
-    void seriesOfEntity(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void seriesOfEntity(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         EntityId entity = Request.required("entity", parameters.id("entity"));
+        request.caller().requireHistoryOf(entity);
         Measure measure = parameters.measure();
         Steps steps = parameters.steps();
         MessageSelection messages = new MessageSelection(parameters.range(), List.of(entity), null, topic(parameters));
-        Coverage coverage = coverage(entity, parameters);
+        Coverage coverage = coverage(history, entity, parameters);
         Series series = history.series(messages, measure, steps);
         answer.warnIfEmpty(() -> series.warning()
                 .or(() -> misspellings.ofEntity(request, "entity", entity))
                 .or(() -> Optional.of(misspellings.ofField(request, measure.field(), List.of(entity)))));
         answer.warnIfEmpty(
-                () -> series.warning().isPresent() ? Optional.empty() : otherDay(entity, parameters.range()));
+                () -> series.warning().isPresent() ? Optional.empty() : otherDay(history, entity, parameters.range()));
         answer.send(coverage, pageOf(series, steps, answer));
     }
 
-    void seriesOfNeighborhood(Request request, HistoryParameters parameters, HistoryAnswer answer) throws Exception {
+    void seriesOfNeighborhood(
+            Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+            throws Exception {
         request.caller().require(Permission.READ_WORLD);
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
@@ -168,7 +174,7 @@ final class MessageEndpoints {
                 .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
                 .orElse(null);
         MessageSelection messages = new MessageSelection(parameters.range(), members, area, topic(parameters));
-        Coverage coverage = coverage(null, parameters);
+        Coverage coverage = coverage(history, null, parameters);
         Series series = history.series(messages, measure, steps);
         answer.warnIfEmpty(() -> members != null && members.isEmpty()
                 ? Optional.of("the neighborhood has no entities")
@@ -190,7 +196,8 @@ final class MessageEndpoints {
         return parameters.read("topic", TopicFilter::parse).orElse(null);
     }
 
-    private Coverage coverage(@Nullable EntityId entity, HistoryParameters parameters) throws HistoryException {
+    private Coverage coverage(HistoryQueries history, @Nullable EntityId entity, HistoryParameters parameters)
+            throws HistoryException {
         TopicFilter topic = topic(parameters);
         List<String> topics = List.of();
         if (topic != null && topic.value().matches("[^+#]*")) {

@@ -36,9 +36,8 @@ final class Misspellings {
     Optional<String> ofEntity(Request request, String parameter, @Nullable EntityId id) {
         try {
             boolean isUnknown = id != null
-                    && request.caller().may(Permission.READ_STATE)
                     && request.caller().may(Permission.READ_WORLD)
-                    && state.isAbsent(id)
+                    && state.isAbsent(request.caller(), id)
                     && world.entity(id).isEmpty();
             return isUnknown
                     ? Optional.of(parameter + ": '" + id
@@ -52,14 +51,13 @@ final class Misspellings {
     /** Returns a warning about a field without values, and suggests a field from the last payloads of some entities. */
     String ofField(Request request, String field, List<EntityId> entities) {
         Set<String> known = new TreeSet<>();
-        if (request.caller().may(Permission.READ_STATE)) {
-            entities.stream()
-                    .map(state::lastPayloads)
-                    .filter(payloads -> !payloads.isEmpty())
-                    .limit(1)
-                    .flatMap(List::stream)
-                    .forEach(last -> addNumbers("", PayloadJson.parse(last), known));
-        }
+        entities.stream()
+                .filter(id -> request.caller().state().contains(id.value()))
+                .map(state::lastPayloads)
+                .filter(payloads -> !payloads.isEmpty())
+                .limit(1)
+                .flatMap(List::stream)
+                .forEach(last -> addNumbers("", PayloadJson.parse(last), known));
         Optional<String> meant = Spelling.nearest(field.replaceFirst("^payload\\.", ""), known)
                 .or(() -> known.stream()
                         .filter(each -> each.endsWith("." + field) || each.equals("."))

@@ -114,7 +114,7 @@ public final class ResolveApi {
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
         return describe(descriptor, filters.check(descriptor, entity -> {
-            request.caller().require(Permission.READ_STATE);
+            request.caller().requireStateOf(entity);
             return positions.of(entity);
         }));
     }
@@ -189,7 +189,8 @@ public final class ResolveApi {
             filters.check(valid.descriptor().get(), entity -> Optional.empty());
         }
         if (readsWorld && fence instanceof Geofence.AroundEntity around) {
-            PositionSource visible = request.caller().may(Permission.READ_STATE) ? positions : PositionSource.NONE;
+            PositionSource visible =
+                    request.caller().state().contains(around.entity().value()) ? positions : PositionSource.NONE;
             fence = filters.check(around, visible).map(around::at).orElse(null);
         }
         return new Checked(area(fence, location), readsWorld);

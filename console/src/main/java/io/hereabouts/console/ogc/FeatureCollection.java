@@ -26,7 +26,6 @@ abstract sealed class FeatureCollection permits CategoryCollection, StateCollect
 
     abstract String description();
 
-    /** Returns the number of features in constant time. */
     abstract int size();
 
     /**

@@ -1,15 +1,19 @@
 package io.hereabouts.console.ogc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.OriginPolicy;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.ogc.Documents.Document;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.console.state.Visibilities;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.WorldUnavailableException;
@@ -29,6 +33,7 @@ import java.util.SortedMap;
 public final class OgcApi {
 
     private static final String ROOT = "/ogc";
+    private static final int MAX_STATE_COLLECTIONS = 100;
 
     private interface Resource {
         Document read(Documents documents, Request request) throws Exception;
@@ -38,7 +43,11 @@ public final class OgcApi {
 
     private final OriginPolicy origins;
     private final IndexedWorld world;
-    private final StateCollection state;
+    private final Visibilities visibilities;
+
+    /** The collection {@code state} for each kind of reader. A collection remembers the fields of its entities. */
+    private final LoadingCache<Visibility, StateCollection> states;
+
     private final ApiDefinition definition = new ApiDefinition(OgcApi.class);
 
     /**
@@ -47,10 +56,13 @@ public final class OgcApi {
      */
     private final Shares readers = new Shares("requests to " + ROOT, 4, Duration.ofSeconds(30));
 
-    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state) {
+    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state, Visibilities visibilities) {
         this.origins = origins;
         this.world = world;
-        this.state = new StateCollection(state);
+        this.visibilities = visibilities;
+        this.states = Caffeine.newBuilder()
+                .maximumSize(MAX_STATE_COLLECTIONS)
+                .build(visibility -> new StateCollection(state.states(visibility)));
     }
 
     public void addTo(Routes routes) {
@@ -98,9 +110,13 @@ public final class OgcApi {
             collections.addAll(categories().values());
         }
         if (caller.may(Permission.READ_STATE)) {
-            collections.add(state);
+            collections.add(state(caller));
         }
         return collections;
+    }
+
+    private StateCollection state(Caller caller) {
+        return states.get(visibilities.of(caller.state()));
     }
 
     private SortedMap<String, FeatureCollection> categories() throws WorldUnavailableException {
@@ -113,7 +129,7 @@ public final class OgcApi {
         String id = request.http().pathParam("name");
         if (id.equals(StateCollection.ID)) {
             request.caller().require(Permission.READ_STATE);
-            return state;
+            return state(request.caller());
         }
         request.caller().require(Permission.READ_WORLD);
         return Optional.ofNullable(categories().get(id))

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
 /**
- * The OGC collection of the latest state of all entities. Its features are derived from those of {@code /api/state}, so
+ * The OGC collection of the latest state of the entities. Its features are derived from those of {@code /api/state}, so
  * they disclose no additional data. The time of a feature is the entity's {@code eventTime}. Thread-safe.
  */
 final class StateCollection extends FeatureCollection {

@@ -2,11 +2,14 @@ package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -46,8 +49,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The state is loaded from Kafka in the background. An answer would omit entities before loading is complete, so a
  * query waits for up to five seconds, and then fails with an {@link HttpStatusException} with status 503.
+ *
+ * <p>A method that takes a caller answers as if only the entities existed that this caller may read.
  */
-public final class LatestState implements EntityStates, AutoCloseable {
+public final class LatestState implements AutoCloseable {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
@@ -65,15 +70,22 @@ public final class LatestState implements EntityStates, AutoCloseable {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
+    private final Visibilities visibilities;
     private final StateTable table = new StateTable(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     private final WorldJoin join;
     private final Started started = new Started();
     private final StateFollower follower;
     private final TrackerLag trackers;
 
-    private LatestState(KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
+    private LatestState(
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            WorldModel world,
+            Visibilities visibilities,
+            MeterRegistry metrics) {
         this.kafka = kafka;
         this.topics = topics;
+        this.visibilities = visibilities;
         this.join = new WorldJoin(world, table);
         try {
             this.follower = started.add(new StateFollower(
@@ -102,8 +114,12 @@ public final class LatestState implements EntityStates, AutoCloseable {
      * @param world the world model, which the caller must close after the returned object
      */
     public static LatestState follow(
-            KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
-        LatestState state = new LatestState(kafka, topics, world, metrics);
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            WorldModel world,
+            Visibilities visibilities,
+            MeterRegistry metrics) {
+        LatestState state = new LatestState(kafka, topics, world, visibilities, metrics);
         state.follower.start();
         return state;
     }
@@ -111,12 +127,13 @@ public final class LatestState implements EntityStates, AutoCloseable {
     /**
      * Returns the state of one entity as a Feature.
      *
-     * @throws HttpStatusException 404 if the entity has no state
+     * @throws HttpStatusException 401 or 403 if the caller may not read the entity, 404 if it has no state
      */
-    public ObjectNode feature(EntityId id) throws InterruptedException {
+    public ObjectNode feature(Caller caller, EntityId id) throws InterruptedException {
+        caller.requireStateOf(id);
         List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(warnings);
-        StateRow entity = table.byId().get(id.value());
+        ObjectNode behind = prepare(caller, warnings);
+        StateRow entity = rows(caller).get(id.value()).orElse(null);
         if (entity == null) {
             warnings.add(0, "entity '" + id + "' has no state");
             throw new HttpStatusException(404, String.join("; ", warnings));
@@ -136,39 +153,46 @@ public final class LatestState implements EntityStates, AutoCloseable {
      * @throws HttpStatusException in the same cases as {@link QueryParser#parse}, and 422 if the search makes no
      *     progress in three seconds
      */
-    public ObjectNode search(QueryParser parser, @Nullable NeighborhoodDescriptor descriptor)
+    public ObjectNode search(Caller caller, QueryParser parser, @Nullable NeighborhoodDescriptor descriptor)
             throws UnresolvableException, WorldUnavailableException, InterruptedException {
         StateQuery query = parser.parse(descriptor, Instant.now());
         List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(warnings);
+        ObjectNode behind = prepare(caller, warnings);
         joinWorld(warnings);
+        VisibleStates rows = rows(caller);
         ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
         Page page;
         try {
-            page = query.run(table, deadline("narrow the query with within or bbox"), collection.putArray("features"));
+            page = query.run(rows, deadline("narrow the query with within or bbox"), collection.putArray("features"));
         } catch (TooComplexException e) {
             throw new HttpStatusException(422, String.valueOf(e.getMessage()));
         }
         warnings.addAll(parser.warnings(query, page));
         if (query.selection().filter() != null && table.evicted() > 0) {
-            warnings.add("the filter did not see the payloads of " + table.evicted()
-                    + " entities, which do not fit into memory; give the console a larger heap (-Xmx)");
+            warnings.add(
+                    "the filter did not see the payloads of " + (caller.state().isAll() ? table.evicted() : "some")
+                            + " entities, which do not fit into memory; give the console a larger heap (-Xmx)");
         }
-        collection.putObject("totals").put("silent", table.silent()).put("alarmed", table.alarmed());
+        collection.set("totals", Request.JSON.valueToTree(rows.totals()));
         collection.put("next", Objects.toString(page.next(), null));
         return complete(collection, behind, warnings);
     }
 
     /** Returns the counts, the list and the markers of an overview. */
-    ObjectNode overview(Overview overview) throws InterruptedException {
+    ObjectNode overview(Caller caller, Overview overview) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(warnings);
+        ObjectNode behind = prepare(caller, warnings);
         joinWorld(warnings);
         try {
-            return complete(overview.answer(table, deadline("use /api/state, which returns pages")), behind, warnings);
+            return complete(
+                    overview.answer(rows(caller), deadline("use /api/state, which returns pages")), behind, warnings);
         } catch (TooComplexException e) {
             throw new HttpStatusException(422, String.valueOf(e.getMessage()));
         }
+    }
+
+    private VisibleStates rows(Caller caller) {
+        return table.visibleIn(visibilities.of(caller.state()));
     }
 
     /**
@@ -187,9 +211,11 @@ public final class LatestState implements EntityStates, AutoCloseable {
         throw UnresolvableException.positionsUnavailable();
     }
 
-    /** Returns whether an entity has no state, for example after it was forgotten. False until the state is loaded. */
-    public boolean isAbsent(EntityId id) {
-        return follower.isLoaded() && !table.byId().containsKey(id.value());
+    /** Returns whether an entity has no state. False until the state is loaded, and if the caller may not read it. */
+    public boolean isAbsent(Caller caller, EntityId id) {
+        return follower.isLoaded()
+                && caller.state().contains(id.value())
+                && !table.byId().containsKey(id.value());
     }
 
     /** Returns the last payload of an entity on each topic name, as far as the console knows them. Does not wait. */
@@ -210,7 +236,12 @@ public final class LatestState implements EntityStates, AutoCloseable {
      * Waits until the state is loaded, and adds warnings if it may be outdated. Returns the member {@code behind} of a
      * response: whether a tracker is running, and the number of records that the state does not reflect yet.
      */
-    private ObjectNode prepare(List<String> warnings) throws InterruptedException {
+    private ObjectNode prepare(Caller caller, List<String> warnings) throws InterruptedException {
+        awaitLoaded();
+        return behind(caller, warnings);
+    }
+
+    private void awaitLoaded() throws InterruptedException {
         if (!follower.awaitLoaded(LOAD_TIMEOUT)) {
             throw new HttpStatusException(
                     503,
@@ -219,7 +250,6 @@ public final class LatestState implements EntityStates, AutoCloseable {
                             .orElseGet(() -> "the console is still loading Kafka topic " + topics.state() + ", with "
                                     + follower.lag() + " records to go; try again later"));
         }
-        return behind(warnings);
     }
 
     /** Returns a warning if the trackers are stopped or far behind, so that recent events do not exist yet. */
@@ -232,7 +262,7 @@ public final class LatestState implements EntityStates, AutoCloseable {
                                 : "no tracker is running"));
     }
 
-    private ObjectNode behind(List<String> warnings) throws InterruptedException {
+    private ObjectNode behind(Caller caller, List<String> warnings) throws InterruptedException {
         ObjectNode behind = JsonNodeFactory.instance.objectNode();
         Optional<ConsumerGroups.Trackers> status = trackers.status();
         Optional<String> outage = follower.notReady().stream().findFirst();
@@ -244,7 +274,10 @@ public final class LatestState implements EntityStates, AutoCloseable {
         if (!status.get().areRunning()) {
             warnings.add(NO_TRACKER);
         } else {
-            TrackerStatus.anyFull(status.get().statuses()).ifPresent(warnings::add);
+            // The text of the trackers names a user and an entity.
+            TrackerStatus.anyFull(status.get().statuses())
+                    .map(text -> caller.state().isAll() ? text : "the tracker is full, and ignores some new entities")
+                    .ifPresent(warnings::add);
         }
         return behind.put("tracker", status.get().areRunning() ? "running" : "stopped")
                 .put("records", status.get().lag() + follower.lag());
@@ -266,16 +299,22 @@ public final class LatestState implements EntityStates, AutoCloseable {
         };
     }
 
-    @Override
-    public int size() {
-        return table.size();
-    }
+    /** Returns a view of the state that reflects later changes. Reading its entities waits like a query. */
+    public EntityStates states(Visibility visibility) {
+        VisibleStates rows = table.visibleIn(visibility);
+        return new EntityStates() {
+            @Override
+            public int size() {
+                return rows.size();
+            }
 
-    @Override
-    public Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException {
-        prepare(new ArrayList<>());
-        join.update();
-        return table.from(id);
+            @Override
+            public Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException {
+                awaitLoaded();
+                join.update();
+                return rows.from(id);
+            }
+        };
     }
 
     /**

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request for the content of the console's start view: counts, a page of the list of entities, and the markers
- * on the map. Answering it scans the whole {@link StateTable}, but the size of the response does not depend on the
+ * on the map. Answering it scans all {@link VisibleStates}, but the size of the response does not depend on the
  * number of entities.
  *
  * @param search tests the id and name of an entity, or its payloads; null to list all entities
@@ -56,7 +56,7 @@ record Overview(
             .thenComparing(StateRow::id, Overview::compareWithNumbers);
 
     /** Computes the overview. If the search matches no id or name, a second scan searches the last payloads instead. */
-    ObjectNode answer(StateTable table, WorkBudget searchBudget) {
+    ObjectNode answer(VisibleStates table, WorkBudget searchBudget) {
         ObjectNode answer = scan(table, charging(searchBudget, this::label));
         return search == null || answer.path("matches").asInt() > 0
                 ? answer
@@ -71,12 +71,12 @@ record Overview(
         };
     }
 
-    private ObjectNode scan(StateTable table, Function<StateRow, String> searched) {
+    private ObjectNode scan(VisibleStates table, Function<StateRow, String> searched) {
         TreeSet<StateRow> listed = new TreeSet<>(LIST_ORDER);
         List<StateRow> visible = new ArrayList<>();
         int entities = 0;
         int matches = 0;
-        for (StateRow row : table.byId().values()) {
+        for (StateRow row : table.rowsFrom("")) {
             entities++;
             if (!status.accepts(row) || (search != null && !search.test(searched.apply(row)))) {
                 continue;
@@ -94,11 +94,12 @@ record Overview(
                 visible.add(row);
             }
         }
+        VisibleStates.Totals totals = table.totals();
         ObjectNode answer = JsonNodeFactory.instance
                 .objectNode()
                 .put("entities", entities)
-                .put("silent", table.silent())
-                .put("alarmed", table.alarmed())
+                .put("silent", totals.silent())
+                .put("alarmed", totals.alarmed())
                 .put("matches", matches)
                 .put(
                         "next",

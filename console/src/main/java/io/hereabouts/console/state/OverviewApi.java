@@ -37,6 +37,6 @@ public final class OverviewApi {
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.paging(),
                 request.caller().may(Permission.READ_WORLD));
-        return state.overview(overview);
+        return state.overview(request.caller(), overview);
     }
 }

@@ -62,7 +62,10 @@ public final class QueryParser {
      * @param caller must have the permission {@code read-state}
      */
     public QueryParser(Map<String, String> parameters, Caller caller, WorldModel world, PositionSource positions) {
-        this.positions = positions;
+        this.positions = entity -> {
+            caller.requireStateOf(entity);
+            return positions.of(entity);
+        };
         this.parameters = parameters;
         this.caller = caller;
         this.world = world;
@@ -74,7 +77,7 @@ public final class QueryParser {
      * @param descriptor the neighborhood to search in, if any; the caller must already have been authorized for it
      * @param now the time from which {@code max-age} is measured
      * @throws HttpStatusException 400 for an invalid parameter; 401 or 403 if a parameter needs the permission
-     *     {@code read-world} and the caller lacks it
+     *     {@code read-world} and the caller lacks it, or follows an entity that the caller may not read
      */
     public StateQuery parse(@Nullable NeighborhoodDescriptor descriptor, Instant now)
             throws UnresolvableException, WorldUnavailableException {

@@ -69,7 +69,7 @@ public final class StateApi {
                 HandlerType.GET,
                 "/api/state/<id>",
                 Permission.READ_STATE,
-                Routes.limited(lookups, request -> state.feature(id(request))));
+                Routes.limited(lookups, request -> state.feature(request.caller(), id(request))));
         routes.add(
                 HandlerType.DELETE,
                 "/api/state/<id>",
@@ -81,6 +81,7 @@ public final class StateApi {
     private Object search(Request request, boolean hasDescriptor) throws Exception {
         QueryParser parser = new QueryParser(request.parameters(), request.caller(), world, positions);
         return state.search(
+                request.caller(),
                 parser,
                 hasDescriptor
                         ? new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES))

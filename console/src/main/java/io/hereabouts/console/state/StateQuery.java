@@ -1,6 +1,7 @@
 package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.google.common.collect.Streams;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.Page.Cursor;
 import io.hereabouts.console.state.Page.Match;
@@ -12,14 +13,9 @@ import io.hereabouts.runtime.http.AnswerBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,15 +48,6 @@ public final class StateQuery {
         this.limit = limit;
     }
 
-    /**
-     * Creates a query for the entities that are nearest to a location.
-     *
-     * @param limit at least 1
-     */
-    public static StateQuery nearest(Location origin, int limit) {
-        return new StateQuery(Selection.ALL, origin, Cursor.START, limit);
-    }
-
     Selection selection() {
         return selection;
     }
@@ -71,15 +58,15 @@ public final class StateQuery {
      *
      * @throws TooComplexException if the budget is exceeded before the search has made any progress
      */
-    public Page run(StateTable table, WorkBudget budget) {
+    Page run(VisibleStates table, WorkBudget budget) {
         return run(table, budget, match -> true);
     }
 
     /**
-     * Runs the query like {@link #run(StateTable, WorkBudget)}, and adds a Feature for each match to an array. The page
+     * Runs the query like {@link #run(VisibleStates, WorkBudget)}, and adds a Feature for each match to an array. The page
      * also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
      */
-    Page run(StateTable table, WorkBudget budget, ArrayNode features) {
+    Page run(VisibleStates table, WorkBudget budget, ArrayNode features) {
         AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
         return run(table, budget, match -> {
             boolean fits = !bytes.isSpent();
@@ -90,7 +77,7 @@ public final class StateQuery {
         });
     }
 
-    private Page run(StateTable table, WorkBudget budget, Predicate<Match> accepts) {
+    private Page run(VisibleStates table, WorkBudget budget, Predicate<Match> accepts) {
         PageBuilder page = new PageBuilder(accepts);
         try {
             if (origin == null) {
@@ -107,18 +94,17 @@ public final class StateQuery {
         return new Page(page.matches, page.hasMore ? page.reached : null);
     }
 
-    private void findNearest(StateTable table, Location from, WorkBudget budget, PageBuilder page) {
-        table.byPlace()
-                .nearest(
-                        from,
-                        selection::mayMatchInside,
-                        entity -> selection.contains(entity, budget),
-                        budget,
-                        (entity, metres) -> !after.isBefore(new Cursor(metres, entity.id()))
-                                || page.add(entity, OptionalDouble.of(metres)));
+    private void findNearest(VisibleStates table, Location from, WorkBudget budget, PageBuilder page) {
+        table.nearest(
+                from,
+                selection::mayMatchInside,
+                entity -> selection.contains(entity, budget),
+                budget,
+                (entity, metres) -> !after.isBefore(new Cursor(metres, entity.id()))
+                        || page.add(entity, OptionalDouble.of(metres)));
     }
 
-    private void findById(StateTable table, WorkBudget budget, PageBuilder page) {
+    private void findById(VisibleStates table, WorkBudget budget, PageBuilder page) {
         for (StateRow entity : candidatesAfterCursor(table)) {
             if (!selection.contains(entity, budget)) {
                 page.reached = new Cursor(0, entity.id());
@@ -129,16 +115,15 @@ public final class StateQuery {
     }
 
     /** Returns the entities after the end of the previous page that could match the selection, sorted by id. */
-    private Iterable<StateRow> candidatesAfterCursor(StateTable table) {
-        NavigableMap<String, StateRow> byId = table.byId();
+    private Iterable<StateRow> candidatesAfterCursor(VisibleStates table) {
         List<EntityId> members = selection.members();
         Optional<List<StateRow>> few = Optional.empty();
         if (members != null && members.size() <= MAX_SORTED) {
             few = Optional.of(members.stream()
-                    .flatMap(id -> Stream.ofNullable(byId.get(id.value())))
+                    .flatMap(id -> table.get(id.value()).stream())
                     .toList());
         } else if (!selection.areas().isEmpty()) {
-            few = table.byPlace().candidates(selection::mayMatchInside, MAX_SORTED);
+            few = table.candidates(selection::mayMatchInside, MAX_SORTED);
         }
         if (few.isPresent()) {
             return few.get().stream()
@@ -147,11 +132,8 @@ public final class StateQuery {
                     .toList();
         }
         String prefix = selection.prefix();
-        NavigableMap<String, StateRow> rest =
-                after.id().compareTo(prefix) < 0 ? byId.tailMap(prefix, true) : byId.tailMap(after.id(), false);
-        // The stream is built from an iterator, because the sub-map's own stream would first count all its entries.
-        return () -> StreamSupport.stream(
-                        Spliterators.spliteratorUnknownSize(rest.values().iterator(), Spliterator.ORDERED), false)
+        return () -> Streams.stream(table.rowsFrom(after.id().compareTo(prefix) < 0 ? prefix : after.id()))
+                .filter(entity -> !entity.id().equals(after.id()))
                 .takeWhile(entity -> entity.id().startsWith(prefix))
                 .iterator();
     }

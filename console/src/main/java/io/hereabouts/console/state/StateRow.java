@@ -2,6 +2,7 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.Visibility;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -91,6 +92,11 @@ final class StateRow {
 
     /** Copies a row, and replaces the entity of the world model that it is joined with. */
     StateRow(StateRow state, @Nullable PhysicalEntity physical) {
+        this(state, physical, state.geofences, state.alarms);
+    }
+
+    private StateRow(
+            StateRow state, @Nullable PhysicalEntity physical, List<Presence> geofences, List<RaisedAlarm> alarms) {
         this.id = state.id;
         this.lastHeard = state.lastHeard;
         this.lon = state.lon;
@@ -98,12 +104,25 @@ final class StateRow {
         this.accuracy = state.accuracy;
         this.isReplayed = state.isReplayed;
         this.eventTime = state.eventTime;
-        this.geofences = state.geofences;
+        this.geofences = geofences;
         this.silent = state.silent;
-        this.alarms = state.alarms;
+        this.alarms = alarms;
         this.payloads = state.payloads;
         this.physical = physical;
         this.serial = state.serial;
+    }
+
+    /** Returns a copy without the geofences and the alarms that a reader may not see. */
+    StateRow limitedTo(Visibility visibility) {
+        return new StateRow(
+                this,
+                physical,
+                geofences.stream()
+                        .filter(each -> visibility.shows(each.collection, each.geofence))
+                        .toList(),
+                alarms.stream()
+                        .filter(each -> visibility.shows(each.rule, each.geofence))
+                        .toList());
     }
 
     private static long timeOfNewestPayload(EntityState state) {

@@ -3,6 +3,7 @@ package io.hereabouts.console.state;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
@@ -13,27 +14,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest state of all entities in memory, indexed by id and by position. A change takes logarithmic time.
  * Thread-safe: writes are serialized by a lock, and reading the two indexes needs no lock.
  */
-public final class StateTable implements EntityStates, StateFollower.Table {
+public final class StateTable implements StateFollower.Table {
 
     /**
      * The number of groups into which the owners of entities are hashed. Payloads are evicted from the group that uses
@@ -222,17 +218,8 @@ public final class StateTable implements EntityStates, StateFollower.Table {
         }
     }
 
-    @Override
-    public int size() {
-        return byId.size();
-    }
-
-    @Override
-    public Stream<Page.Match> from(String id) {
-        // The stream is built from an iterator, because the sub-map's own stream would first count all its entries.
-        Iterator<StateRow> rows = byId.tailMap(id, true).values().iterator();
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
-                .map(row -> new Page.Match(row, OptionalDouble.empty()));
+    VisibleStates visibleIn(Visibility visibility) {
+        return new VisibleStates(this, visibility);
     }
 
     /** Returns the last fix of an entity, unless that fix is replayed or dated before {@code oldest}. */

@@ -5,6 +5,7 @@ import crosby.binary.Fileformat;
 import crosby.binary.Osmformat;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.importing.guess.ImportChoices;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -17,7 +18,8 @@ import java.util.Set;
 /** Builds files, and previews them as the console does. */
 final class UploadFixtures {
 
-    private static final Caller WRITER = new Caller(Optional.of("ada"), Set.of(Permission.WRITE_WORLD), false, false);
+    private static final Caller WRITER = new Caller(
+            Optional.of("ada"), Set.of(Permission.WRITE_WORLD), EntityScope.NONE, EntityScope.NONE, false, false);
 
     private UploadFixtures() {}
 

@@ -1,6 +1,5 @@
 package io.hereabouts.history;
 
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import java.time.Instant;
@@ -86,7 +85,7 @@ sealed interface Change {
 
         /** Returns the upper bound of the erased ids, in the order of their bytes. */
         String lastId() {
-            return isPrefix ? id + Character.toString(Character.MAX_CODE_POINT).repeat(EntityId.MAX_BYTES / 4) : id;
+            return isPrefix ? Select.lastIdWith(id) : id;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
+import io.hereabouts.rules.Visibility;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the newest events of a selection. It merges several queries that each read an index in the order of the times,
  * because a single query would sort all events of a busy rule or geofence. Not thread-safe.
  */
-record EventSearch(Sql sql, EventSelection events) {
+record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
 
     private static final Comparator<ListedEvent> NEWEST_FIRST =
             Comparator.comparing(ListedEvent::cursor).reversed();
@@ -83,9 +84,10 @@ record EventSearch(Sql sql, EventSelection events) {
 
     private Select select(@Nullable Cursor after) {
         Select query = new Select(
-                "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt,"
-                        + " late",
-                "events");
+                        "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt,"
+                                + " late",
+                        "events")
+                .visibleIn(visibility, "rule");
         if (after != null) {
             query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
         }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.Visibility;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -70,9 +71,25 @@ public final class HistoryQueries {
             @Nullable Integer perRule) {}
 
     private final HistoryDatabase database;
+    private final Visibility visibility;
 
+    /** Creates queries of the whole history. */
     public HistoryQueries(HistoryDatabase database) {
+        this(database, Visibility.ALL);
+    }
+
+    private HistoryQueries(HistoryDatabase database, Visibility visibility) {
         this.database = database;
+        this.visibility = visibility;
+    }
+
+    /** Returns queries of the same database that answer as if only the visible rows had been recorded. */
+    public HistoryQueries limitedTo(Visibility visible) {
+        return new HistoryQueries(database, visible);
+    }
+
+    private Select messages(String columns, Segment segment) {
+        return new Select(columns, segment.table()).about(visibility.entities());
     }
 
     /** Returns the fixes of an entity, the oldest first. A page also ends at about 4 MiB of payloads. */
@@ -90,7 +107,7 @@ public final class HistoryQueries {
                 if (!page.reaches(segment.first())) {
                     break;
                 }
-                Select query = new Select(columns, segment.table())
+                Select query = messages(columns, segment)
                         .where("entity = ? AND lon IS NOT NULL", entity.value())
                         .during(rest);
                 if (after != null) {
@@ -123,7 +140,7 @@ public final class HistoryQueries {
             NavigableSet<Instant> times = new TreeSet<>();
             for (Segment segment : segments) {
                 if (times.isEmpty() || times.last().isBefore(segment.last())) {
-                    Select query = new Select("time", segment.table()).where("entity = ?", entity.value());
+                    Select query = messages("time", segment).where("entity = ?", entity.value());
                     times.addAll(sql.list(query.then("ORDER BY time DESC LIMIT 1"), row -> sql.time(row, 1)));
                 }
             }
@@ -144,7 +161,7 @@ public final class HistoryQueries {
             throws HistoryException {
         return database.read(sql -> {
             NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
-            new MessageSelection(range, null, area, null).scan(sql, "entity", row -> {
+            new MessageSelection(range, null, area, null).scan(sql, visibility.entities(), "entity", row -> {
                 String entity = row.getString(5);
                 if (after == null || entity.compareTo(after) > 0) {
                     found.computeIfAbsent(entity, id -> new LongSummaryStatistics())
@@ -172,14 +189,18 @@ public final class HistoryQueries {
     public Series series(MessageSelection messages, Measure measure, Steps steps) throws HistoryException {
         return database.read(sql -> {
             SeriesBuilder series = new SeriesBuilder(measure, steps);
-            messages.scan(sql, "entity, topic, " + bounded("payload") + ", " + bounded("raw_payload"), row -> {
-                byte[] raw = row.getBytes(8);
-                String json = raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
-                if (json != null) {
-                    series.add(sql.time(row, 1), row.getString(5), row.getString(6), json);
-                }
-                return true;
-            });
+            messages.scan(
+                    sql,
+                    visibility.entities(),
+                    "entity, topic, " + bounded("payload") + ", " + bounded("raw_payload"),
+                    row -> {
+                        byte[] raw = row.getBytes(8);
+                        String json = raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
+                        if (json != null) {
+                            series.add(sql.time(row, 1), row.getString(5), row.getString(6), json);
+                        }
+                        return true;
+                    });
             return series.build();
         });
     }
@@ -188,6 +209,7 @@ public final class HistoryQueries {
     public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
         Instant from = visits.range().from();
         Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")
+                .visibleIn(visibility, "collection")
                 .whereGiven("entity = ?", visits.entity())
                 .whereGiven("geofence = ?", visits.geofence())
                 .whereGiven("collection = ?", visits.collection())
@@ -214,7 +236,8 @@ public final class HistoryQueries {
 
     /** Returns events, the newest first. */
     public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
-        return Page.first(limit, database.read(sql -> new EventSearch(sql, events).newest(after, limit + 1)));
+        return Page.first(
+                limit, database.read(sql -> new EventSearch(sql, visibility, events).newest(after, limit + 1)));
     }
 
     /** Returns the names of the collections, silence rules and alarms that have recorded events. */
@@ -243,13 +266,13 @@ public final class HistoryQueries {
                     continue;
                 }
                 if (entity == null) {
-                    Select any = new Select("1", segment.table())
+                    Select any = messages("1", segment)
                             .during(range)
                             .where(sql.dialect().anyEntity(segment.table()));
                     replays.addAll(
                             sql.list(any.then("LIMIT 1"), row -> new TimeRange(segment.first(), segment.last())));
                 } else {
-                    replays.addAll(span(sql, () -> new Select("time", segment.table())
+                    replays.addAll(span(sql, () -> messages("time", segment)
                             .whereGiven("entity = ?", entity)
                             .during(range)));
                 }
@@ -263,7 +286,10 @@ public final class HistoryQueries {
         return database.read(sql -> Coverage.load(
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
-                span(sql, () -> new Select("time", "events").where("replayed").during(range)),
+                span(sql, () -> new Select("time", "events")
+                        .visibleIn(visibility, "rule")
+                        .where("replayed")
+                        .during(range)),
                 range,
                 now));
     }

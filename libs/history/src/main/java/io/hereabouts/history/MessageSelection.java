@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import com.google.common.collect.Lists;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
@@ -28,16 +29,18 @@ public record MessageSelection(
      *
      * @param columns the expressions that the visitor finds from column 5 on; the event time is in column 1
      */
-    void scan(Sql sql, String columns, Sql.RowVisitor visitor) throws SQLException {
+    void scan(Sql sql, EntityScope scope, String columns, Sql.RowVisitor visitor) throws SQLException {
         Sql.RowVisitor exact = row -> !isSelected(row) || visitor.visit(row);
         for (Segment segment : Segment.during(sql, range)) {
             if (entities == null) {
-                sql.scan(candidates(segment, columns).where(sql.dialect().anyEntity(segment.table())), exact);
+                sql.scan(candidates(segment, scope, columns).where(sql.dialect().anyEntity(segment.table())), exact);
                 continue;
             }
             for (List<EntityId> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
                 Object[] ids = some.stream().map(EntityId::value).toArray();
-                sql.scan(candidates(segment, columns).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
+                sql.scan(
+                        candidates(segment, scope, columns).where("entity IN " + Sql.placeholders(ids.length), ids),
+                        exact);
             }
         }
     }
@@ -47,9 +50,10 @@ public record MessageSelection(
                 && (area == null || area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3))));
     }
 
-    private Select candidates(Segment segment, String columns) {
+    private Select candidates(Segment segment, EntityScope scope, String columns) {
         Select query = new Select(
                         "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns, segment.table())
+                .about(scope)
                 .during(range);
         if (area == null) {
             return query;

@@ -1,9 +1,13 @@
 package io.hereabouts.history;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.rules.Visibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a query with optional conditions. Values are always passed as parameters. Not thread-safe. */
@@ -27,6 +31,52 @@ final class Select {
     /** Adds a condition with one parameter, unless the value is null. */
     Select whereGiven(String condition, @Nullable Object value) {
         return value == null ? this : where(condition, value instanceof EntityId id ? id.value() : value);
+    }
+
+    /** Keeps the rows whose column {@code entity} is in a scope. */
+    Select about(EntityScope scope) {
+        List<Object> values = new ArrayList<>();
+        return scope.isAll() ? this : where(isIn("entity", scope, values), values.toArray());
+    }
+
+    /**
+     * Keeps the events or visits that are {@linkplain Visibility#shows visible}.
+     *
+     * @param rule the column with the name of the rule
+     */
+    Select visibleIn(Visibility visibility, String rule) {
+        if (visibility.isAll()) {
+            return this;
+        }
+        List<Object> values = new ArrayList<>(visibility.rulesAtPlaces());
+        String isAtPlace = values.isEmpty() ? "false" : rule + " IN " + Sql.placeholders(values.size());
+        String isOwn = isIn("geofence", visibility.entities(), values);
+        return about(visibility.entities())
+                .where("geofence IS NULL OR " + isAtPlace + " OR " + isOwn, values.toArray());
+    }
+
+    /** Returns the condition that the id in a column is in a scope, and appends its parameters to {@code values}. */
+    private static String isIn(String column, EntityScope scope, List<Object> values) {
+        StringJoiner any = new StringJoiner(" OR ").setEmptyValue("false");
+        List<String> ids = new ArrayList<>();
+        for (EntityPattern pattern : scope.patterns()) {
+            if (pattern.prefix()) {
+                any.add(column + " BETWEEN ? AND ?");
+                Collections.addAll(values, pattern.text(), lastIdWith(pattern.text()));
+            } else {
+                ids.add(pattern.text());
+            }
+        }
+        if (!ids.isEmpty()) {
+            any.add(column + " IN " + Sql.placeholders(ids.size()));
+            values.addAll(ids);
+        }
+        return any.toString();
+    }
+
+    /** Returns an upper bound of the entity ids with a prefix, in the order of their bytes. */
+    static String lastIdWith(String prefix) {
+        return prefix + Character.toString(Character.MAX_CODE_POINT).repeat(EntityId.MAX_BYTES / 4);
     }
 
     Select during(TimeRange range) {

@@ -21,9 +21,12 @@ import io.hereabouts.history.HistoryQueries.Visit;
 import io.hereabouts.history.HistoryQueries.VisitSelection;
 import io.hereabouts.history.Series.Step;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.Visibility;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.ContentFilter;
@@ -45,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -560,6 +564,45 @@ abstract class HistoryContract {
 
         assertThat(speeds(null, null).steps()).containsExactly(new Step(NOON, 1, 7, 7, 7, 7, 1));
         assertThat(events(null)).containsExactly("enter site/1");
+    }
+
+    @Test
+    void shouldAnswerALimitedReaderAsIfNoOtherEntityHadBeenRecorded() throws Exception {
+        Partition messages = new Partition();
+        Partition events = new Partition();
+        for (String van : List.of("van/a", "van/a/1", "van/a/\uD83D\uDE90", "van/a0", "van/b", "van/b/1")) {
+            messages.add(day(0), van, fix("fleet/a", NOON, 1, "{\"speed\": 1}"));
+            events.add(day(0), van, event(EVENTS, "enter", "van/b", NOON, NOON, ""));
+            events.add(day(0), van, event(EVENTS, "enter", "van/c", NOON.plusSeconds(1), NOON.plusSeconds(1), ""));
+        }
+        events.recordWith(ALL_EVENTS);
+        messages.recordWith(FLEET);
+        List<EntityPattern> patterns =
+                new ArrayList<>(List.of(EntityPattern.parse("van/a/*"), EntityPattern.parse("van/b")));
+        IntStream.range(0, 2_000).forEach(i -> patterns.add(EntityPattern.parse("bus/" + i)));
+        IntStream.range(0, 60).forEach(i -> patterns.add(EntityPattern.parse("tram/" + i + "/*")));
+        EntityScope scope = EntityScope.of(patterns);
+        HistoryQueries atPlaces = queries.limitedTo(new Visibility(scope, Set.of("sites")));
+        HistoryQueries moving = queries.limitedTo(new Visibility(scope, Set.of()));
+        VisitSelection visits = new VisitSelection(TimeRange.ALL, null, null, null);
+        EventSelection all = new EventSelection(TimeRange.ALL, null, null, null, null);
+
+        assertThat(atPlaces.visits(visits, null, 99).items())
+                .hasSize(6)
+                .extracting(Visit::entity)
+                .containsOnly("van/a/1", "van/a/\uD83D\uDE90", "van/b");
+        assertThat(moving.events(all, null, 99).items())
+                .extracting(each -> each.event().geofence())
+                .containsExactly("van/b", "van/b", "van/b");
+        assertThat(moving.track(EntityId.of("van/b"), TimeRange.ALL, null, 9).items())
+                .hasSize(1);
+        assertThat(moving.track(EntityId.of("van/b/1"), TimeRange.ALL, null, 9).items())
+                .isEmpty();
+        assertThat(moving.lastTime(EntityId.of("van/a"))).isEmpty();
+        assertThat(queries.limitedTo(new Visibility(EntityScope.NONE, Set.of("sites")))
+                        .events(all, null, 99)
+                        .items())
+                .isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.google.common.cache.LoadingCache;
 import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.CopyCause;
 import java.util.Objects;
@@ -33,6 +34,7 @@ public record Cause(Selection selection, String name, int identifier, String eve
         var selection = new Selection(
                 stored.getNeighborhood().isEmpty() ? null : NeighborhoodId.of(stored.getNeighborhood()),
                 stored.getCategories().stream().map(Category::of).toList(),
+                stored.getAround().isEmpty() ? null : EntityId.of(stored.getAround()),
                 stored.getFeatures().stream().map(Selection.Feature::valueOf).collect(Collectors.toSet()));
         return new Cause(
                 selection,
@@ -55,6 +57,7 @@ public record Cause(Selection selection, String name, int identifier, String eve
         return new CopyCause(
                 selection.neighborhood() == null ? "" : selection.neighborhood().value(),
                 selection.categories().stream().map(Category::path).toList(),
+                Objects.toString(selection.around(), ""),
                 selection.features().stream().sorted().map(Enum::name).toList(),
                 name,
                 identifier,

@@ -90,7 +90,8 @@ final class ReferenceFollowing {
         Grants grants = sessions.of(subscription.client()).grants();
         if (!grants.mayFollowReferences(subscription.constraint().granted())) {
             return Optional.of(new Verdict(
-                    ReasonCode.NOT_AUTHORIZED, "that needs read-state, or a grant that names the neighborhood"));
+                    ReasonCode.NOT_AUTHORIZED,
+                    "that needs read-state for all entities, or a grant that names the neighborhood"));
         }
         // The members of a group must all have the same neighborhood, whenever they join and whatever their
         // permissions.

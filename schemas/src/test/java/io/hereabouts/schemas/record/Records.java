@@ -179,7 +179,14 @@ final class Records {
 
     private static CopyCause cause(SplittableRandom r) {
         return new CopyCause(
-                text(r), list(r, () -> text(r)), list(r, () -> text(r)), text(r), integer(r), text(r), r.nextBoolean());
+                text(r),
+                list(r, () -> text(r)),
+                text(r),
+                list(r, () -> text(r)),
+                text(r),
+                integer(r),
+                text(r),
+                r.nextBoolean());
     }
 
     private static QueuedCopy copy(SplittableRandom r) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param world whether the world model may be revealed: the members of neighborhoods, and the properties and geometries
  *     of entities
- * @param positions whether the positions of moving entities in the latest state may be revealed
+ * @param positions whether the positions of all moving entities in the latest state may be revealed
  * @param others whether other clients and the last fixes of moving things may be revealed
  */
 public record Disclosure(boolean world, boolean positions, boolean others) {
@@ -23,9 +23,7 @@ public record Disclosure(boolean world, boolean positions, boolean others) {
     /** Returns the disclosure that the caller's permissions allow. */
     public static Disclosure to(Caller caller) {
         return new Disclosure(
-                caller.may(Permission.READ_WORLD),
-                caller.may(Permission.READ_STATE),
-                caller.may(Permission.ADMINISTER));
+                caller.may(Permission.READ_WORLD), caller.state().isAll(), caller.may(Permission.ADMINISTER));
     }
 
     /**

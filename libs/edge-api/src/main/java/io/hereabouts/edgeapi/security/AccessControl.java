@@ -4,6 +4,7 @@ import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.edgeapi.security.Selection.Feature;
 import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.ops.CriticalThreads;
@@ -181,11 +182,10 @@ public final class AccessControl implements AutoCloseable {
 
     /**
      * Returns whether a client's subscription to a neighborhood may follow the neighborhood's moving references. The
-     * client needs the permission {@code read-state}, or a subscribe grant that names the neighborhood.
+     * client needs {@code read-state} for all entities, or a subscribe grant that names the neighborhood.
      */
     public boolean mayFollowReferences(Admission admission, NeighborhoodId neighborhood) {
-        return file.content().has(admission, Permission.READ_STATE)
-                || file.content().names(admission, neighborhood);
+        return file.content().readableState(admission).isAll() || file.content().names(admission, neighborhood);
     }
 
     /**
@@ -198,13 +198,15 @@ public final class AccessControl implements AutoCloseable {
         if (neighborhood != null && selection.has(Feature.STAGE_FILTER) && !mayInspect(admission, neighborhood)) {
             return Optional.of("a stage's filter needs read-world, or a grant that names the neighborhood");
         }
-        if (selection.has(Feature.AROUND_ENTITY) && !file.content().has(admission, Permission.READ_STATE)) {
-            return Optional.of("a geofence around an entity needs read-state");
+        EntityId followed = selection.around();
+        if (followed != null && !file.content().readableState(admission).contains(followed.value())) {
+            return Optional.of("a geofence around an entity needs read-state for that entity");
         }
         return neighborhood != null
                         && selection.has(Feature.MOVING_REFERENCE)
                         && !mayFollowReferences(admission, neighborhood)
-                ? Optional.of("a moving reference needs read-state, or a grant that names the neighborhood")
+                ? Optional.of(
+                        "a moving reference needs read-state for all entities, or a grant that names the neighborhood")
                 : Optional.empty();
     }
 

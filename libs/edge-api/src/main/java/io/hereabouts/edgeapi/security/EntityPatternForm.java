@@ -2,6 +2,7 @@ package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.text.Template;
+import java.util.List;
 
 /**
  * An {@link EntityPattern} as it is written in the security file, before its variables are filled in. A {@code *} in
@@ -23,5 +24,15 @@ record EntityPatternForm(Template template, boolean prefix) {
                             + " between them");
         }
         return new EntityPatternForm(GrantVariables.parse(pattern.text()), pattern.prefix());
+    }
+
+    /** Returns the patterns with a client's values, without those for which a value is missing or unsafe. */
+    static List<EntityPattern> fill(List<EntityPatternForm> forms, Identity identity) {
+        return forms.stream()
+                .flatMap(form ->
+                        GrantVariables.fill(form.template, identity)
+                                .map(text -> new EntityPattern(text, form.prefix))
+                                .stream())
+                .toList();
     }
 }

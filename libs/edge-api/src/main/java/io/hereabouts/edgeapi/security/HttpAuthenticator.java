@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.edgeapi.security.AuthenticationResult.Admitted;
 import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
@@ -33,10 +35,18 @@ public final class HttpAuthenticator {
      * The sender of an HTTP request, and its permissions.
      *
      * @param user empty if anonymous
+     * @param state the entities for which the caller has {@code read-state}
+     * @param history the entities for which the caller has {@code read-history}
      * @param subscribes whether one of the caller's roles has a grant to subscribe
      * @param publishes whether one of the caller's roles has a grant to publish
      */
-    public record Caller(Optional<String> user, Set<Permission> permissions, boolean subscribes, boolean publishes) {
+    public record Caller(
+            Optional<String> user,
+            Set<Permission> permissions,
+            EntityScope state,
+            EntityScope history,
+            boolean subscribes,
+            boolean publishes) {
 
         public Caller {
             permissions = Set.copyOf(permissions);
@@ -53,6 +63,16 @@ public final class HttpAuthenticator {
          */
         public void require(Permission permission) {
             require(may(permission), "the permission " + permission);
+        }
+
+        /** Checks like {@link #require(Permission)} that the caller may read the latest state of an entity. */
+        public void requireStateOf(EntityId entity) {
+            require(state.contains(entity.value()), "the permission read-state for entity '" + entity + "'");
+        }
+
+        /** Checks like {@link #require(Permission)} that the caller may read the history of an entity. */
+        public void requireHistoryOf(EntityId entity) {
+            require(history.contains(entity.value()), "the permission read-history for entity '" + entity + "'");
         }
 
         /**
@@ -147,7 +167,8 @@ public final class HttpAuthenticator {
 
     private Caller authenticate(@Nullable String authorization, String address, boolean mayBeGuess) {
         if (access.isEmpty()) {
-            return new Caller(Optional.empty(), Set.of(Permission.values()), true, true);
+            return new Caller(
+                    Optional.empty(), Set.of(Permission.values()), EntityScope.ALL, EntityScope.ALL, true, true);
         }
         AccessControl file = access.get();
         if (authorization == null) {
@@ -184,6 +205,8 @@ public final class HttpAuthenticator {
         return new Caller(
                 admission.user(),
                 roles.stream().flatMap(role -> role.permissions().stream()).collect(Collectors.toSet()),
+                Role.scope(roles, Permission.READ_STATE, admission.identity()),
+                Role.scope(roles, Permission.READ_HISTORY, admission.identity()),
                 roles.stream().anyMatch(role -> !role.subscribe().isEmpty()),
                 roles.stream().anyMatch(role -> !role.publish().isEmpty()));
     }

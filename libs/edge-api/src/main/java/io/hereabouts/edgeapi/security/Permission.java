@@ -10,11 +10,11 @@ public enum Permission {
     /** Allows adding, replacing and deleting entities. */
     WRITE_WORLD,
     /**
-     * Allows reading the latest state of all entities, with locations and payloads, whatever the topic ACLs say. Also
-     * allows subscriptions that follow a moving entity.
+     * Allows reading the latest state of the role's {@code readable} entities, by default all, whatever the topic ACLs
+     * say. Also allows subscriptions that follow these entities.
      */
     READ_STATE,
-    /** Allows reading the recorded locations, payloads, visits and events of all entities, whatever the ACLs say. */
+    /** Allows reading the recorded locations, payloads, visits and events of the role's readable entities. */
     READ_HISTORY,
     /**
      * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, and reading

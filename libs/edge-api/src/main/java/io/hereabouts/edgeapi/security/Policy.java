@@ -1,6 +1,7 @@
 package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -116,6 +117,11 @@ record Policy(
 
     boolean has(Admission admission, Permission permission) {
         return rolesOf(admission).anyMatch(role -> role.permissions().contains(permission));
+    }
+
+    /** Returns the entities whose latest state a client may read. */
+    EntityScope readableState(Admission admission) {
+        return Role.scope(rolesOf(admission).toList(), Permission.READ_STATE, admission.identity());
     }
 
     /** Returns whether one of the client's subscribe grants names the neighborhood. */

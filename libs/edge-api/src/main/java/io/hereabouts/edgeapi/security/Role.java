@@ -2,6 +2,7 @@ package io.hereabouts.edgeapi.security;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.text.Template;
@@ -15,12 +16,14 @@ import java.util.Set;
  * A role as the security file defines it, before the variables in its grants are filled in for a client. Immutable.
  *
  * @param relays whether clients with this role may connect as field edges
+ * @param readable the entities to which {@code read-state} and {@code read-history} are limited; empty for no limit
  */
 record Role(
         List<PublishGrant> publish,
         List<SubscribeGrant> subscribe,
         boolean relays,
         Set<Permission> permissions,
+        List<EntityPatternForm> readable,
         RateLimit rateLimit) {
 
     /**
@@ -42,9 +45,7 @@ record Role(
             if (anything || (ids.isEmpty() && categories.isEmpty() && neighborhoods.isEmpty())) {
                 return some(filters, anything ? new PublishScope.Anything() : new PublishScope.Nothing());
             }
-            List<EntityPattern> patterns = new ArrayList<>();
-            ids.forEach(form -> GrantVariables.fill(form.template(), identity)
-                    .ifPresent(text -> patterns.add(new EntityPattern(text, form.prefix()))));
+            List<EntityPattern> patterns = EntityPatternForm.fill(ids, identity);
             // The grant is dropped if none of its ids could be filled in for this client, because an empty list of ids
             // would allow every entity.
             return !ids.isEmpty() && patterns.isEmpty()
@@ -108,6 +109,21 @@ record Role(
         publish = List.copyOf(publish);
         subscribe = List.copyOf(subscribe);
         permissions = Set.copyOf(permissions);
+        readable = List.copyOf(readable);
+    }
+
+    /** Returns the entities for which some roles together give {@code read-state} or {@code read-history}. */
+    static EntityScope scope(List<Role> roles, Permission permission, Identity identity) {
+        List<EntityPattern> patterns = new ArrayList<>();
+        for (Role role : roles) {
+            if (role.permissions.contains(permission)) {
+                if (role.readable.isEmpty()) {
+                    return EntityScope.ALL;
+                }
+                patterns.addAll(EntityPatternForm.fill(role.readable, identity));
+            }
+        }
+        return EntityScope.of(patterns);
     }
 
     List<Acl.Publish> publishing(Identity identity) {

@@ -27,6 +27,12 @@ import java.util.Set;
 /** Parses the security file, which is YAML or JSON. All problems are reported together. Not thread-safe. */
 final class SecurityFile implements WatchedFile.Format<Policy> {
 
+    /** The maximum number of patterns under {@code readable}. Each pattern becomes a condition in SQL queries. */
+    private static final int MAX_READABLE = 1_000;
+
+    /** The maximum number of prefixes among these patterns. SQLite's time to plan a query grows with its square. */
+    private static final int MAX_READABLE_PREFIXES = 20;
+
     private final DescriptorParser descriptors;
     private final TokenFile tokens;
     private final PasswordFiles passwordFiles;
@@ -158,8 +164,33 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         var rateLimit = new RateLimit(
                 written.parsed("messages-per-second", SecurityFile::rate).orElse(0.0),
                 written.parsed("bytes-per-second", SecurityFile::rate).orElse(0.0));
+        List<EntityPatternForm> readable = readable(written, permissions);
         written.refuseUnknownKeys();
-        return new Role(publish, subscribe, relays, permissions, rateLimit);
+        return new Role(publish, subscribe, relays, permissions, readable, rateLimit);
+    }
+
+    private static List<EntityPatternForm> readable(StrictObject role, Set<Permission> permissions) {
+        StrictObject readable = role.object("readable").orElse(null);
+        if (readable == null) {
+            return List.of();
+        }
+        if (permissions.contains(Permission.ADMINISTER)) {
+            readable.problem("", "cannot limit a role with the permission administer, which reveals all entities");
+        } else if (!permissions.contains(Permission.READ_STATE) && !permissions.contains(Permission.READ_HISTORY)) {
+            readable.problem("", "limits only the permissions read-state and read-history, but this role has neither");
+        }
+        List<EntityPatternForm> ids = readable.require("entities")
+                .limitSize("entities", MAX_READABLE)
+                .allParsed("entities", EntityPatternForm::parse);
+        if (ids.stream().anyMatch(each -> each.template().variables().contains("clientid"))) {
+            readable.problem("entities", "has ${clientid}, which a client can choose freely; use ${username}");
+        }
+        long prefixes = ids.stream().filter(EntityPatternForm::prefix).count();
+        if (prefixes > MAX_READABLE_PREFIXES) {
+            readable.problem("entities", "has " + prefixes + " prefixes, expected at most " + MAX_READABLE_PREFIXES);
+        }
+        readable.refuseUnknownKeys();
+        return ids;
     }
 
     private static double rate(String text) {

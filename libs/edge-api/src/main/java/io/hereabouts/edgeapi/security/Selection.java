@@ -5,6 +5,7 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -21,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param neighborhood the id by which a grant names the neighborhood; null if the subscription has none
  * @param categories the categories that the neighborhood selects; empty if it takes any entity
+ * @param around the entity of the geofence {@code AROUND (id, meters)}; null if the subscription has no such geofence
  */
-public record Selection(@Nullable NeighborhoodId neighborhood, List<Category> categories, Set<Feature> features) {
+public record Selection(
+        @Nullable NeighborhoodId neighborhood,
+        List<Category> categories,
+        @Nullable EntityId around,
+        Set<Feature> features) {
 
     /** A part of a constraint that needs a grant or a permission of its own. Stored queues contain these names. */
     public enum Feature {
@@ -30,13 +36,12 @@ public record Selection(@Nullable NeighborhoodId neighborhood, List<Category> ca
         GEOFENCE,
         /** See {@link Constraint#testsFixesOutside}. */
         FIXES_OUTSIDE,
-        AROUND_ENTITY,
         MOVING_REFERENCE,
         MOVING_STAGE,
         STAGE_FILTER
     }
 
-    public static final Selection PLAIN = new Selection(null, List.of(), Set.of());
+    public static final Selection PLAIN = new Selection(null, List.of(), null, Set.of());
 
     /** The parsed descriptors. An entry lasts as long as a constraint refers to its text. */
     private static final LoadingCache<String, Selection> BY_DESCRIPTOR =
@@ -49,15 +54,20 @@ public record Selection(@Nullable NeighborhoodId neighborhood, List<Category> ca
 
     /** Returns the selection of a constraint. The first call for a constraint parses its descriptor. */
     public static Selection of(Constraint constraint) {
-        return (constraint.descriptor().isEmpty() ? PLAIN : BY_DESCRIPTOR.getUnchecked(constraint.descriptor()))
+        Selection selection =
+                constraint.descriptor().isEmpty() ? PLAIN : BY_DESCRIPTOR.getUnchecked(constraint.descriptor());
+        if (constraint.geofence() instanceof Geofence.AroundEntity geofence) {
+            selection =
+                    new Selection(selection.neighborhood, selection.categories, geofence.entity(), selection.features);
+        }
+        return selection
                 .withIf(constraint.revealsLocations(), Feature.GEOFENCE)
                 .withIf(constraint.testsFixesOutside(), Feature.FIXES_OUTSIDE)
-                .withIf(constraint.geofence() instanceof Geofence.AroundEntity, Feature.AROUND_ENTITY)
                 .withIf(constraint.followsReferences(), Feature.MOVING_REFERENCE);
     }
 
     static Selection parse(String canonical) {
-        return new Selection(NeighborhoodId.ofCanonical(canonical), categoriesOf(canonical), Set.of())
+        return new Selection(NeighborhoodId.ofCanonical(canonical), categoriesOf(canonical), null, Set.of())
                 .withIf(NeighborhoodDescriptor.isMoving(canonical), Feature.MOVING_STAGE)
                 .withIf(NeighborhoodDescriptor.hasFilter(canonical), Feature.STAGE_FILTER);
     }
@@ -80,7 +90,7 @@ public record Selection(@Nullable NeighborhoodId neighborhood, List<Category> ca
         }
         Set<Feature> more = EnumSet.of(feature);
         more.addAll(features);
-        return new Selection(neighborhood, categories, more);
+        return new Selection(neighborhood, categories, around, more);
     }
 
     public boolean has(Feature feature) {

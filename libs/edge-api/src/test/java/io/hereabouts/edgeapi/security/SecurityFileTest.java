@@ -59,6 +59,45 @@ class SecurityFileTest {
         return parse(ROLES).acl(new Identity(client, Optional.of(user)), Set.of(role));
     }
 
+    @Test
+    void shouldUniteTheReadableEntitiesOfTheRolesThatHaveThePermission() throws Exception {
+        Policy policy = parse(
+                """
+                roles:
+                  own: {permissions: [read-state, read-history], readable: {entities: ['van/${username}/*']}}
+                  pool: {permissions: [read-state], readable: {entities: [van/pool]}}
+                  archive: {permissions: [read-history]}
+                """);
+        List<Role> roles = List.copyOf(policy.roles().values());
+        Identity alice = new Identity("", Optional.of("alice"));
+
+        assertThat(Role.scope(roles, Permission.READ_STATE, alice)).hasToString("[van/alice/*, van/pool]");
+        assertThat(Role.scope(roles, Permission.READ_HISTORY, alice).isAll()).isTrue();
+        for (Optional<String> unsafe : List.of(Optional.<String>empty(), Optional.of("alice/1"))) {
+            assertThat(Role.scope(roles, Permission.READ_STATE, new Identity("", unsafe)))
+                    .hasToString("[van/pool]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    read-state | {entities: ['van/${clientid}']} | a client can choose freely
+                    read-state | {entities: ['van/${username}*']} | has '*' after a variable
+                    read-state | {entities: []} | expected a list of strings
+                    read-state | {categories: [van]} | readable.entities: is missing
+                    read-world | {entities: [van/1]} | this role has neither
+                    read-state, administer | {entities: [van/1]} | reveals all entities
+                    """)
+    void shouldRefuseALimitThatWouldNotHold(String permissions, String readable, String problem) {
+        assertThatThrownBy(
+                        () -> parse("roles: {a: {permissions: [%s], readable: %s}}".formatted(permissions, readable)))
+                .hasMessageContaining(problem);
+    }
+
     private static final EntityLookup WORLD = new EntityLookup() {
         @Override
         public List<Category> categories(EntityId id) {

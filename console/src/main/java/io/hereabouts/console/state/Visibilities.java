@@ -1,0 +1,46 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.Visibility;
+import io.hereabouts.rules.store.RulesFollower;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/** Derives from the current rules what a reader of some entities may see. Thread-safe. */
+public final class Visibilities implements AutoCloseable {
+
+    private final ConsoleConfig config;
+
+    /** Is started by the first limited reader, because a console must be able to start without Kafka. */
+    private @Nullable RulesFollower follower;
+
+    public Visibilities(ConsoleConfig config) {
+        this.config = config;
+    }
+
+    /**
+     * Returns what a reader of these entities may see.
+     *
+     * @throws KafkaException if the rules are needed for the first time, and cannot be read
+     */
+    public Visibility of(EntityScope readable) {
+        return readable.isAll() ? Visibility.ALL : Visibility.of(readable, rules());
+    }
+
+    private synchronized RuleSet rules() {
+        if (follower == null) {
+            follower = new RulesFollower(
+                    config.kafka(), "hereabouts-console-rules", config.topics(), config.descriptors(), outcome -> {});
+        }
+        return follower.current().rules();
+    }
+
+    @Override
+    public synchronized void close() {
+        if (follower != null) {
+            follower.close();
+        }
+    }
+}

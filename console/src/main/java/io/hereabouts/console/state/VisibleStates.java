@@ -1,0 +1,98 @@
+package io.hereabouts.console.state;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.Visibility;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The rows of a {@link StateTable} that one reader may see. Every query reads the table through this view, so that no
+ * list, count or cursor depends on the other rows. Thread-safe.
+ */
+record VisibleStates(StateTable table, Visibility visibility) implements EntityStates {
+
+    /** The numbers of the entities that are silent, and that have a raised alarm. */
+    record Totals(long silent, long alarmed) {}
+
+    Optional<StateRow> get(String id) {
+        return Optional.ofNullable(table.byId().get(id)).filter(this::isVisible).map(this::redact);
+    }
+
+    /** Returns the rows from an id on, sorted by id. No time is spent on the rows that are not visible. */
+    Iterable<StateRow> rowsFrom(String id) {
+        return Iterables.concat(Iterables.transform(visibility.entities().patterns(), each -> rowsOf(each, id)));
+    }
+
+    private Iterable<StateRow> rowsOf(EntityPattern pattern, String from) {
+        String first = pattern.text().compareTo(from) < 0 ? from : pattern.text();
+        return () -> {
+            // The stream is built from an iterator, because the sub-map's own stream would first count all its entries.
+            Iterator<StateRow> rows = table.byId().tailMap(first, true).values().iterator();
+            return Streams.stream(rows)
+                    .takeWhile(row -> pattern.matches(row.id()))
+                    .map(this::redact)
+                    .iterator();
+        };
+    }
+
+    @Override
+    public Stream<Page.Match> from(String id) {
+        return Streams.stream(rowsFrom(id)).map(row -> new Page.Match(row, OptionalDouble.empty()));
+    }
+
+    @Override
+    public int size() {
+        return visibility.isAll() ? table.byId().size() : Iterables.size(rowsFrom(""));
+    }
+
+    Totals totals() {
+        return visibility.isAll()
+                ? new Totals(table.silent(), table.alarmed())
+                : new Totals(count(StateRow::isSilent), count(StateRow::isAlarmed));
+    }
+
+    private long count(Predicate<StateRow> test) {
+        return Streams.stream(rowsFrom("")).filter(test).count();
+    }
+
+    /** Searches like {@link PlaceIndex#candidates}. The rows that are not visible count toward the limit. */
+    Optional<List<StateRow>> candidates(Predicate<Envelope> boxTest, int limit) {
+        return table.byPlace()
+                .candidates(boxTest, limit)
+                .map(all ->
+                        all.stream().filter(this::isVisible).map(this::redact).toList());
+    }
+
+    /** Searches like {@link PlaceIndex#nearest}. */
+    void nearest(
+            Location origin,
+            Predicate<Envelope> boxTest,
+            Predicate<StateRow> test,
+            WorkBudget budget,
+            PlaceIndex.Neighbors neighbors) {
+        table.byPlace()
+                .nearest(
+                        origin,
+                        boxTest,
+                        row -> isVisible(row) && test.test(redact(row)),
+                        budget,
+                        (row, metres) -> neighbors.accept(redact(row), metres));
+    }
+
+    private boolean isVisible(StateRow row) {
+        return visibility.entities().contains(row.id());
+    }
+
+    private StateRow redact(StateRow row) {
+        return visibility.isAll() ? row : row.limitedTo(visibility);
+    }
+}

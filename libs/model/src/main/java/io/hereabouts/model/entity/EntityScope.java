@@ -1,0 +1,64 @@
+package io.hereabouts.model.entity;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The set of all entity ids that match any of some {@link EntityPattern}s. Immutable. */
+public final class EntityScope {
+
+    public static final EntityScope ALL = of(List.of(new EntityPattern("", true)));
+    public static final EntityScope NONE = of(List.of());
+
+    /** The patterns by their text. No id matches two of them. */
+    private final NavigableMap<String, EntityPattern> patterns = new TreeMap<>();
+
+    private EntityScope() {}
+
+    public static EntityScope of(Collection<EntityPattern> patterns) {
+        EntityScope scope = new EntityScope();
+        // In this order, a prefix comes before the patterns that it makes redundant.
+        patterns.stream()
+                .sorted(Comparator.comparing(EntityPattern::text).thenComparing(each -> !each.prefix()))
+                .forEachOrdered(each -> {
+                    if (!scope.contains(each.text())) {
+                        scope.patterns.put(each.text(), each);
+                    }
+                });
+        return scope;
+    }
+
+    /** Tests an id, in logarithmic time. */
+    public boolean contains(String id) {
+        Map.Entry<String, EntityPattern> candidate = patterns.floorEntry(id);
+        return candidate != null && candidate.getValue().matches(id);
+    }
+
+    public boolean isAll() {
+        return patterns.containsKey("");
+    }
+
+    /** Returns the patterns in the order of the ids that they match. No id matches two of them. */
+    public Collection<EntityPattern> patterns() {
+        return Collections.unmodifiableCollection(patterns.values());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntityScope scope && patterns.equals(scope.patterns);
+    }
+
+    @Override
+    public int hashCode() {
+        return patterns.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return patterns.values().toString();
+    }
+}
