@@ -75,9 +75,9 @@ public final class HistoryApi {
             var parameters =
                     new HistoryParameters(request.parameters(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
             var answer = new HistoryAnswer(request, listing, parameters);
+            HistoryQueries visible =
+                    history.limitedTo(visibilities.of(request.caller().history()));
             Routes.Endpoint query = permitted -> {
-                HistoryQueries visible =
-                        history.limitedTo(visibilities.of(permitted.caller().history()));
                 handler.answer(permitted, visible, parameters, answer);
                 return null;
             };

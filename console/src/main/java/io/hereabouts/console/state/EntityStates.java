@@ -3,7 +3,7 @@ package io.hereabouts.console.state;
 import io.hereabouts.world.WorldUnavailableException;
 import java.util.stream.Stream;
 
-/** The latest state of the entities that a reader may see, in the order of their ids. Implementations are thread-safe. */
+/** The latest state of the entities that a reader may see, in the order of their ids. Thread-safe. */
 public interface EntityStates {
 
     int size();

@@ -388,10 +388,10 @@ public final class LatestState implements AutoCloseable {
     }
 
     /**
-     * Returns the reason if the reader of the state has failed permanently, so that the state is never updated again.
+     * Returns the reason if the reader of the state or of the rules has failed permanently.
      */
     public Optional<String> dead() {
-        return follower.dead();
+        return follower.dead().or(visibilities::dead);
     }
 
     /** Returns a message if the thread that reads the latest state is stuck. */

@@ -56,11 +56,11 @@ record Overview(
             .thenComparing(StateRow::id, Overview::compareWithNumbers);
 
     /** Computes the overview. If the search matches no id or name, a second scan searches the last payloads instead. */
-    ObjectNode answer(VisibleStates table, WorkBudget searchBudget) {
-        ObjectNode answer = scan(table, charging(searchBudget, this::label));
+    ObjectNode answer(VisibleStates states, WorkBudget searchBudget) {
+        ObjectNode answer = scan(states, charging(searchBudget, this::label));
         return search == null || answer.path("matches").asInt() > 0
                 ? answer
-                : scan(table, charging(searchBudget, Overview::payloadText));
+                : scan(states, charging(searchBudget, Overview::payloadText));
     }
 
     /** Charges a step for each searched text. An overview without a search is unlimited, because the page needs it. */
@@ -71,12 +71,12 @@ record Overview(
         };
     }
 
-    private ObjectNode scan(VisibleStates table, Function<StateRow, String> searched) {
+    private ObjectNode scan(VisibleStates states, Function<StateRow, String> searched) {
         TreeSet<StateRow> listed = new TreeSet<>(LIST_ORDER);
         List<StateRow> visible = new ArrayList<>();
         int entities = 0;
         int matches = 0;
-        for (StateRow row : table.rowsFrom("")) {
+        for (StateRow row : states.rowsFrom("")) {
             entities++;
             if (!status.accepts(row) || (search != null && !search.test(searched.apply(row)))) {
                 continue;
@@ -94,7 +94,7 @@ record Overview(
                 visible.add(row);
             }
         }
-        VisibleStates.Totals totals = table.totals();
+        VisibleStates.Totals totals = states.totals();
         ObjectNode answer = JsonNodeFactory.instance
                 .objectNode()
                 .put("entities", entities)

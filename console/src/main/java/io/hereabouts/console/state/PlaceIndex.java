@@ -90,6 +90,11 @@ final class PlaceIndex {
         return of(all, level);
     }
 
+    /** Returns an index of those entities that have a fix or a geometry. */
+    static PlaceIndex of(List<StateRow> entities) {
+        return of(entities.stream().filter(StateRow::hasPlace).toArray(StateRow[]::new), 0);
+    }
+
     private static PlaceIndex of(StateRow[] entities, int level) {
         if (entities.length == 0) {
             return EMPTY;

@@ -58,17 +58,17 @@ public final class StateQuery {
      *
      * @throws TooComplexException if the budget is exceeded before the search has made any progress
      */
-    Page run(VisibleStates table, WorkBudget budget) {
-        return run(table, budget, match -> true);
+    Page run(VisibleStates states, WorkBudget budget) {
+        return run(states, budget, match -> true);
     }
 
     /**
-     * Runs the query like {@link #run(VisibleStates, WorkBudget)}, and adds a Feature for each match to an array. The page
-     * also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
+     * Runs the query like {@link #run(VisibleStates, WorkBudget)}, and adds a Feature for each match to an array. The
+     * page also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
      */
-    Page run(VisibleStates table, WorkBudget budget, ArrayNode features) {
+    Page run(VisibleStates states, WorkBudget budget, ArrayNode features) {
         AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
-        return run(table, budget, match -> {
+        return run(states, budget, match -> {
             boolean fits = !bytes.isSpent();
             if (fits) {
                 features.add(bytes.charge(match.feature()));
@@ -77,13 +77,13 @@ public final class StateQuery {
         });
     }
 
-    private Page run(VisibleStates table, WorkBudget budget, Predicate<Match> accepts) {
+    private Page run(VisibleStates states, WorkBudget budget, Predicate<Match> accepts) {
         PageBuilder page = new PageBuilder(accepts);
         try {
             if (origin == null) {
-                findById(table, budget, page);
+                findById(states, budget, page);
             } else {
-                findNearest(table, origin, budget, page);
+                findNearest(states, origin, budget, page);
             }
         } catch (TooComplexException e) {
             if (page.reached.equals(after)) {
@@ -94,8 +94,8 @@ public final class StateQuery {
         return new Page(page.matches, page.hasMore ? page.reached : null);
     }
 
-    private void findNearest(VisibleStates table, Location from, WorkBudget budget, PageBuilder page) {
-        table.nearest(
+    private void findNearest(VisibleStates states, Location from, WorkBudget budget, PageBuilder page) {
+        states.nearest(
                 from,
                 selection::mayMatchInside,
                 entity -> selection.contains(entity, budget),
@@ -104,8 +104,8 @@ public final class StateQuery {
                         || page.add(entity, OptionalDouble.of(metres)));
     }
 
-    private void findById(VisibleStates table, WorkBudget budget, PageBuilder page) {
-        for (StateRow entity : candidatesAfterCursor(table)) {
+    private void findById(VisibleStates states, WorkBudget budget, PageBuilder page) {
+        for (StateRow entity : candidatesAfterCursor(states)) {
             if (!selection.contains(entity, budget)) {
                 page.reached = new Cursor(0, entity.id());
             } else if (!page.add(entity, OptionalDouble.empty())) {
@@ -115,15 +115,15 @@ public final class StateQuery {
     }
 
     /** Returns the entities after the end of the previous page that could match the selection, sorted by id. */
-    private Iterable<StateRow> candidatesAfterCursor(VisibleStates table) {
+    private Iterable<StateRow> candidatesAfterCursor(VisibleStates states) {
         List<EntityId> members = selection.members();
         Optional<List<StateRow>> few = Optional.empty();
         if (members != null && members.size() <= MAX_SORTED) {
             few = Optional.of(members.stream()
-                    .flatMap(id -> table.get(id.value()).stream())
+                    .flatMap(id -> states.get(id.value()).stream())
                     .toList());
         } else if (!selection.areas().isEmpty()) {
-            few = table.candidates(selection::mayMatchInside, MAX_SORTED);
+            few = states.candidates(selection::mayMatchInside, MAX_SORTED);
         }
         if (few.isPresent()) {
             return few.get().stream()
@@ -132,7 +132,8 @@ public final class StateQuery {
                     .toList();
         }
         String prefix = selection.prefix();
-        return () -> Streams.stream(table.rowsFrom(after.id().compareTo(prefix) < 0 ? prefix : after.id()))
+        String first = after.id().compareTo(prefix) < 0 ? prefix : after.id();
+        return () -> Streams.stream(states.rowsFrom(first).iterator())
                 .filter(entity -> !entity.id().equals(after.id()))
                 .takeWhile(entity -> entity.id().startsWith(prefix))
                 .iterator();

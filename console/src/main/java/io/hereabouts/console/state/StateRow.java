@@ -112,8 +112,11 @@ final class StateRow {
         this.serial = state.serial;
     }
 
-    /** Returns a copy without the geofences and the alarms that a reader may not see. */
+    /** Returns the row without the geofences and the alarms that a reader may not see. */
     StateRow limitedTo(Visibility visibility) {
+        if (geofences.isEmpty() && alarms.isEmpty()) {
+            return this;
+        }
         return new StateRow(
                 this,
                 physical,

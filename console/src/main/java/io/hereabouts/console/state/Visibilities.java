@@ -5,6 +5,7 @@ import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.Visibility;
 import io.hereabouts.rules.store.RulesFollower;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ public final class Visibilities implements AutoCloseable {
     private final ConsoleConfig config;
 
     /** Is started by the first limited reader, because a console must be able to start without Kafka. */
-    private @Nullable RulesFollower follower;
+    private volatile @Nullable RulesFollower follower;
 
     public Visibilities(ConsoleConfig config) {
         this.config = config;
@@ -35,6 +36,12 @@ public final class Visibilities implements AutoCloseable {
                     config.kafka(), "hereabouts-console-rules", config.topics(), config.descriptors(), outcome -> {});
         }
         return follower.current().rules();
+    }
+
+    /** Returns the reason if the reader of the rules has failed permanently. */
+    Optional<String> dead() {
+        RulesFollower started = follower;
+        return started == null ? Optional.empty() : started.dead();
     }
 
     @Override

@@ -18,10 +18,24 @@ import org.locationtech.jts.geom.Envelope;
  * The rows of a {@link StateTable} that one reader may see. Every query reads the table through this view, so that no
  * list, count or cursor depends on the other rows. Thread-safe.
  */
-record VisibleStates(StateTable table, Visibility visibility) implements EntityStates {
+final class VisibleStates implements EntityStates {
+
+    /**
+     * The number of visible rows up to which a spatial search builds an index of its own. The search for a few rows
+     * would otherwise visit all rows of the table.
+     */
+    private static final int MAX_OWN_INDEX = 2_000;
 
     /** The numbers of the entities that are silent, and that have a raised alarm. */
-    record Totals(long silent, long alarmed) {}
+    record Totals(int silent, int alarmed) {}
+
+    private final StateTable table;
+    private final Visibility visibility;
+
+    VisibleStates(StateTable table, Visibility visibility) {
+        this.table = table;
+        this.visibility = visibility;
+    }
 
     Optional<StateRow> get(String id) {
         return Optional.ofNullable(table.byId().get(id)).filter(this::isVisible).map(this::redact);
@@ -29,7 +43,9 @@ record VisibleStates(StateTable table, Visibility visibility) implements EntityS
 
     /** Returns the rows from an id on, sorted by id. No time is spent on the rows that are not visible. */
     Iterable<StateRow> rowsFrom(String id) {
-        return Iterables.concat(Iterables.transform(visibility.entities().patterns(), each -> rowsOf(each, id)));
+        return visibility.isAll()
+                ? table.byId().tailMap(id, true).values()
+                : Iterables.concat(Iterables.transform(visibility.entities().patterns(), each -> rowsOf(each, id)));
     }
 
     private Iterable<StateRow> rowsOf(EntityPattern pattern, String from) {
@@ -46,7 +62,7 @@ record VisibleStates(StateTable table, Visibility visibility) implements EntityS
 
     @Override
     public Stream<Page.Match> from(String id) {
-        return Streams.stream(rowsFrom(id)).map(row -> new Page.Match(row, OptionalDouble.empty()));
+        return Streams.stream(rowsFrom(id).iterator()).map(row -> new Page.Match(row, OptionalDouble.empty()));
     }
 
     @Override
@@ -55,18 +71,21 @@ record VisibleStates(StateTable table, Visibility visibility) implements EntityS
     }
 
     Totals totals() {
-        return visibility.isAll()
-                ? new Totals(table.silent(), table.alarmed())
-                : new Totals(count(StateRow::isSilent), count(StateRow::isAlarmed));
+        if (visibility.isAll()) {
+            return new Totals(table.silent(), table.alarmed());
+        }
+        int silent = 0;
+        int alarmed = 0;
+        for (StateRow row : rowsFrom("")) {
+            silent += row.isSilent() ? 1 : 0;
+            alarmed += row.isAlarmed() ? 1 : 0;
+        }
+        return new Totals(silent, alarmed);
     }
 
-    private long count(Predicate<StateRow> test) {
-        return Streams.stream(rowsFrom("")).filter(test).count();
-    }
-
-    /** Searches like {@link PlaceIndex#candidates}. The rows that are not visible count toward the limit. */
+    /** Searches like {@link PlaceIndex#candidates}. Rows that are not visible may count toward the limit. */
     Optional<List<StateRow>> candidates(Predicate<Envelope> boxTest, int limit) {
-        return table.byPlace()
+        return byPlace()
                 .candidates(boxTest, limit)
                 .map(all ->
                         all.stream().filter(this::isVisible).map(this::redact).toList());
@@ -79,13 +98,23 @@ record VisibleStates(StateTable table, Visibility visibility) implements EntityS
             Predicate<StateRow> test,
             WorkBudget budget,
             PlaceIndex.Neighbors neighbors) {
-        table.byPlace()
+        byPlace()
                 .nearest(
                         origin,
                         boxTest,
                         row -> isVisible(row) && test.test(redact(row)),
                         budget,
                         (row, metres) -> neighbors.accept(redact(row), metres));
+    }
+
+    /** Returns an index that has at least the visible rows. */
+    private PlaceIndex byPlace() {
+        if (visibility.isAll()) {
+            return table.byPlace();
+        }
+        List<StateRow> rows =
+                Streams.stream(rowsFrom("").iterator()).limit(MAX_OWN_INDEX + 1).toList();
+        return rows.size() > MAX_OWN_INDEX ? table.byPlace() : PlaceIndex.of(rows);
     }
 
     private boolean isVisible(StateRow row) {

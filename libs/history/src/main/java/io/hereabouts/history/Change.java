@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import java.time.Instant;
@@ -85,7 +86,7 @@ sealed interface Change {
 
         /** Returns the upper bound of the erased ids, in the order of their bytes. */
         String lastId() {
-            return isPrefix ? Select.lastIdWith(id) : id;
+            return Select.lastIdOf(new EntityPattern(id, isPrefix));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.rules.Visibility;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,19 +18,25 @@ import org.jspecify.annotations.Nullable;
  */
 record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
 
+    private static final String COLUMNS =
+            "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt, late";
+
+    private static final int MAX_SEPARATE_ENTITIES = 300;
     private static final Comparator<ListedEvent> NEWEST_FIRST =
             Comparator.comparing(ListedEvent::cursor).reversed();
 
     List<ListedEvent> newest(@Nullable Cursor after, int limit) throws SQLException {
+        List<String> entities = fewEntities();
         Integer perRule = events.perRule();
         if (perRule == null && events.rule() == null) {
-            return find(null, null, after, limit);
+            return find(entities, null, null, after, limit);
         }
         List<ListedEvent> found = List.of();
         for (String rule : events.rule() == null ? rules(sql) : List.of(events.rule())) {
             for (String kind : distinct(sql, "event", rule)) {
-                List<ListedEvent> ofKind =
-                        perRule == null ? find(rule, kind, after, limit) : find(rule, kind, null, perRule);
+                List<ListedEvent> ofKind = perRule == null
+                        ? find(entities, rule, kind, after, limit)
+                        : find(entities, rule, kind, null, perRule);
                 found = merge(
                         found,
                         ofKind.stream()
@@ -59,15 +66,60 @@ record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
         }
     }
 
-    private List<ListedEvent> find(@Nullable String rule, @Nullable String kind, @Nullable Cursor after, int limit)
+    /**
+     * Returns the visible entities that have events. Returns null if there are so many that one query for all of them
+     * is cheaper than a query for each.
+     */
+    private @Nullable List<String> fewEntities() throws SQLException {
+        if (visibility.isAll() || events.entity() != null) {
+            return null;
+        }
+        List<String> found = new ArrayList<>();
+        for (EntityPattern pattern : visibility.entities().patterns()) {
+            String last = Select.lastIdOf(pattern);
+            List<String> next = firstEntity("entity >= ?", pattern.text(), last);
+            while (found.addAll(next)) {
+                if (found.size() > MAX_SEPARATE_ENTITIES) {
+                    return null;
+                }
+                next = firstEntity("entity > ?", next.get(0), last);
+            }
+        }
+        return found;
+    }
+
+    private List<String> firstEntity(String lowerBound, String from, String last) throws SQLException {
+        Select query = new Select("entity", "events").where(lowerBound + " AND entity <= ?", from, last);
+        return sql.list(query.then("ORDER BY entity LIMIT 1"), row -> row.getString(1));
+    }
+
+    /** Finds the newest events of one rule and kind, of each of {@code entities} unless that list is null. */
+    private List<ListedEvent> find(
+            @Nullable List<String> entities,
+            @Nullable String rule,
+            @Nullable String kind,
+            @Nullable Cursor after,
+            int limit)
             throws SQLException {
+        List<Select> queries = new ArrayList<>();
+        if (entities != null) {
+            entities.forEach(entity -> queries.add(select(after).where("entity = ?", entity)));
+        } else {
+            for (String role : events.entity() == null ? List.of("entity") : List.of("entity", "geofence")) {
+                queries.add(select(after).about(visibility.entities()).whereGiven(role + " = ?", events.entity()));
+            }
+        }
+        // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
+        String isOfRule = entities == null && events.entity() == null ? "rule = ?" : "rule || '' = ?";
         List<ListedEvent> found = List.of();
-        for (String role : events.entity() == null ? List.of("entity") : List.of("entity", "geofence")) {
-            Select query = select(after)
-                    .whereGiven(role + " = ?", events.entity())
-                    // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
-                    .whereGiven(events.entity() == null ? "rule = ?" : "rule || '' = ?", rule)
+        for (Select query : queries) {
+            query.whereGiven(isOfRule, rule)
                     .whereGiven("event = ?", kind)
+                    .whereGiven(
+                            "time >= ?",
+                            found.size() < limit
+                                    ? null
+                                    : found.get(limit - 1).cursor().time())
                     .then("ORDER BY time DESC, id DESC LIMIT " + limit);
             found = merge(found, sql.list(query, this::event), limit);
         }
@@ -83,11 +135,8 @@ record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
     }
 
     private Select select(@Nullable Cursor after) {
-        Select query = new Select(
-                        "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt,"
-                                + " late",
-                        "events")
-                .visibleIn(visibility, "rule");
+        Select query = new Select(COLUMNS, "events")
+                .atVisibleGeofence(visibility, "rule");
         if (after != null) {
             query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
         }

@@ -209,7 +209,8 @@ public final class HistoryQueries {
     public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
         Instant from = visits.range().from();
         Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")
-                .visibleIn(visibility, "collection")
+                .about(visibility.entities())
+                .atVisibleGeofence(visibility, "collection")
                 .whereGiven("entity = ?", visits.entity())
                 .whereGiven("geofence = ?", visits.geofence())
                 .whereGiven("collection = ?", visits.collection())
@@ -266,9 +267,9 @@ public final class HistoryQueries {
                     continue;
                 }
                 if (entity == null) {
-                    Select any = messages("1", segment)
+                    Select any = new Select("1", segment.table())
                             .during(range)
-                            .where(sql.dialect().anyEntity(segment.table()));
+                            .aboutAny(visibility.entities(), sql.dialect(), segment);
                     replays.addAll(
                             sql.list(any.then("LIMIT 1"), row -> new TimeRange(segment.first(), segment.last())));
                 } else {
@@ -287,7 +288,8 @@ public final class HistoryQueries {
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
                 span(sql, () -> new Select("time", "events")
-                        .visibleIn(visibility, "rule")
+                        .about(visibility.entities())
+                        .atVisibleGeofence(visibility, "rule")
                         .where("replayed")
                         .during(range)),
                 range,

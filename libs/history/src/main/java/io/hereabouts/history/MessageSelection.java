@@ -31,16 +31,17 @@ public record MessageSelection(
      */
     void scan(Sql sql, EntityScope scope, String columns, Sql.RowVisitor visitor) throws SQLException {
         Sql.RowVisitor exact = row -> !isSelected(row) || visitor.visit(row);
+        List<String> members = entities == null
+                ? null
+                : entities.stream().map(EntityId::value).filter(scope::contains).toList();
         for (Segment segment : Segment.during(sql, range)) {
-            if (entities == null) {
-                sql.scan(candidates(segment, scope, columns).where(sql.dialect().anyEntity(segment.table())), exact);
+            if (members == null) {
+                sql.scan(candidates(segment, columns).aboutAny(scope, sql.dialect(), segment), exact);
                 continue;
             }
-            for (List<EntityId> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
-                Object[] ids = some.stream().map(EntityId::value).toArray();
-                sql.scan(
-                        candidates(segment, scope, columns).where("entity IN " + Sql.placeholders(ids.length), ids),
-                        exact);
+            for (List<String> some : Lists.partition(members, ENTITIES_PER_QUERY)) {
+                Object[] ids = some.toArray();
+                sql.scan(candidates(segment, columns).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
             }
         }
     }
@@ -50,10 +51,9 @@ public record MessageSelection(
                 && (area == null || area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3))));
     }
 
-    private Select candidates(Segment segment, EntityScope scope, String columns) {
+    private Select candidates(Segment segment, String columns) {
         Select query = new Select(
                         "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns, segment.table())
-                .about(scope)
                 .during(range);
         if (area == null) {
             return query;

@@ -39,20 +39,24 @@ final class Select {
         return scope.isAll() ? this : where(isIn("entity", scope, values), values.toArray());
     }
 
+    /** Keeps the rows of a segment that are in a scope, and lets an index find them in a range of times. */
+    Select aboutAny(EntityScope scope, Dialect dialect, Segment segment) {
+        return scope.isAll() ? where(dialect.anyEntity(segment.table())) : about(scope);
+    }
+
     /**
-     * Keeps the events or visits that are {@linkplain Visibility#shows visible}.
+     * Leaves out the events or visits whose geofence is not {@linkplain Visibility#shows visible}.
      *
      * @param rule the column with the name of the rule
      */
-    Select visibleIn(Visibility visibility, String rule) {
+    Select atVisibleGeofence(Visibility visibility, String rule) {
         if (visibility.isAll()) {
             return this;
         }
         List<Object> values = new ArrayList<>(visibility.rulesAtPlaces());
         String isAtPlace = values.isEmpty() ? "false" : rule + " IN " + Sql.placeholders(values.size());
         String isOwn = isIn("geofence", visibility.entities(), values);
-        return about(visibility.entities())
-                .where("geofence IS NULL OR " + isAtPlace + " OR " + isOwn, values.toArray());
+        return where("geofence IS NULL OR " + isAtPlace + " OR " + isOwn, values.toArray());
     }
 
     /** Returns the condition that the id in a column is in a scope, and appends its parameters to {@code values}. */
@@ -62,7 +66,7 @@ final class Select {
         for (EntityPattern pattern : scope.patterns()) {
             if (pattern.prefix()) {
                 any.add(column + " BETWEEN ? AND ?");
-                Collections.addAll(values, pattern.text(), lastIdWith(pattern.text()));
+                Collections.addAll(values, pattern.text(), lastIdOf(pattern));
             } else {
                 ids.add(pattern.text());
             }
@@ -74,9 +78,11 @@ final class Select {
         return any.toString();
     }
 
-    /** Returns an upper bound of the entity ids with a prefix, in the order of their bytes. */
-    static String lastIdWith(String prefix) {
-        return prefix + Character.toString(Character.MAX_CODE_POINT).repeat(EntityId.MAX_BYTES / 4);
+    /** Returns an upper bound of the entity ids that match a pattern, in the order of their bytes. */
+    static String lastIdOf(EntityPattern pattern) {
+        return pattern.prefix()
+                ? pattern.text() + Character.toString(Character.MAX_CODE_POINT).repeat(EntityId.MAX_BYTES / 4)
+                : pattern.text();
     }
 
     Select during(TimeRange range) {

@@ -598,6 +598,10 @@ abstract class HistoryContract {
                 .hasSize(1);
         assertThat(moving.track(EntityId.of("van/b/1"), TimeRange.ALL, null, 9).items())
                 .isEmpty();
+        assertThat(allPages(after -> atPlaces.events(all, after, 2), ListedEvent::cursor))
+                .isEqualTo(queries.events(all, null, 99).items().stream()
+                        .filter(each -> scope.contains(each.event().entity()))
+                        .toList());
         assertThat(moving.lastTime(EntityId.of("van/a"))).isEmpty();
         assertThat(queries.limitedTo(new Visibility(EntityScope.NONE, Set.of("sites")))
                         .events(all, null, 99)

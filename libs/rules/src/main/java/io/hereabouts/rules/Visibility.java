@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The part of the latest state or of the history that a reader may see. Immutable.
  *
  * <p>A visit, an event or an alarm of a visible entity can name a second entity as its geofence. A fixed geofence
- * belongs to the world model, which all readers share. A moving geofence is somebody's vehicle, and an encounter reveals
- * where that vehicle was. The encounter is therefore visible only if both entities are.
+ * belongs to the world model, which all readers share. A moving geofence is somebody's vehicle, and an encounter
+ * reveals where that vehicle was. The encounter is therefore visible only if both entities are.
  *
  * @param rulesAtPlaces the names of the collections and alarms whose geofences are fixed. The geofences of any other
  *     rule count as moving, even if the rule has been removed.

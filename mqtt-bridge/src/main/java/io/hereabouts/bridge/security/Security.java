@@ -245,7 +245,8 @@ public final class Security {
                 && !file.mayInspect(admission, wanted.neighborhood())) {
             return Optional.of(": a field edge needs read-world, or a grant that names the neighborhood");
         }
-        return file.missingPermission(admission, selection).map(missing -> ": " + missing);
+        return file.missingPermission(admission, file.readableState(admission), selection)
+                .map(missing -> ": " + missing);
     }
 
     private static String describe(Constraint constraint, boolean hasNeighborhood) {

@@ -6,6 +6,7 @@ import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Acl;
 import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.edgeapi.security.Selection;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionGrants implements Grants {
 
     /** @param acl null for a user who has been removed */
-    private record Cached(long version, Admission admission, @Nullable Acl acl) {}
+    private record Cached(long version, Admission admission, @Nullable Acl acl, EntityScope readable) {}
 
     private final AccessControl access;
     private final String client;
@@ -54,13 +55,14 @@ final class SessionGrants implements Grants {
         long version = access.version();
         if (cached == null || cached.version != version) {
             cached = admission()
-                    .map(known ->
-                            new Cached(version, known, access.aclOfRoles(known).orElse(null)))
+                    .map(known -> new Cached(
+                            version, known, access.aclOfRoles(known).orElse(null), access.readableState(known)))
                     .orElse(null);
         }
         return cached != null
                 && cached.acl != null
                 && cached.acl.mayRead(topic, selection)
-                && access.missingPermission(cached.admission, selection).isEmpty();
+                && access.missingPermission(cached.admission, cached.readable, selection)
+                        .isEmpty();
     }
 }

@@ -86,8 +86,8 @@ class LimitedLoginIT {
     private static final String EXPLAIN = "{'client':'%s','topic':'fleet/rival','entity':'" + NAMED + "'}";
 
     /**
-     * The requests for each operation that alice may use: a path below {@code /api/}, and a body after a space. The text
-     * {@code DAY} stands for a time range.
+     * The requests for each operation that alice may use: a path below {@code /api/}, and a body after a space. The
+     * text {@code DAY} stands for a time range.
      */
     private static final String REQUESTS =
             """

@@ -5,6 +5,7 @@ import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import io.hereabouts.edgeapi.security.Selection.Feature;
 import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.ops.CriticalThreads;
@@ -188,23 +189,31 @@ public final class AccessControl implements AutoCloseable {
         return file.content().readableState(admission).isAll() || file.content().names(admission, neighborhood);
     }
 
+    /** Returns the entities for which a client has the permission {@code read-state}. */
+    public EntityScope readableState(Admission admission) {
+        return file.content().readableState(admission);
+    }
+
     /**
      * Returns the part of a constraint for which a client lacks a permission, as in "a stage's filter needs
      * read-world"; empty if it lacks none. The messages that pass a stage filter reveal the properties of their
      * entities, and those near a moving entity reveal its position.
+     *
+     * @param readable the client's {@link #readableState}, which a caller that checks each message should cache
      */
-    public Optional<String> missingPermission(Admission admission, Selection selection) {
+    public Optional<String> missingPermission(Admission admission, EntityScope readable, Selection selection) {
         NeighborhoodId neighborhood = selection.neighborhood();
         if (neighborhood != null && selection.has(Feature.STAGE_FILTER) && !mayInspect(admission, neighborhood)) {
             return Optional.of("a stage's filter needs read-world, or a grant that names the neighborhood");
         }
         EntityId followed = selection.around();
-        if (followed != null && !file.content().readableState(admission).contains(followed.value())) {
+        if (followed != null && !readable.contains(followed.value())) {
             return Optional.of("a geofence around an entity needs read-state for that entity");
         }
         return neighborhood != null
                         && selection.has(Feature.MOVING_REFERENCE)
-                        && !mayFollowReferences(admission, neighborhood)
+                        && !readable.isAll()
+                        && !file.content().names(admission, neighborhood)
                 ? Optional.of(
                         "a moving reference needs read-state for all entities, or a grant that names the neighborhood")
                 : Optional.empty();

@@ -172,6 +172,9 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     private static List<EntityPatternForm> readable(StrictObject role, Set<Permission> permissions) {
         StrictObject readable = role.object("readable").orElse(null);
         if (readable == null) {
+            if (role.keys().contains("readable")) {
+                role.problem("readable", "expected {entities: […]}; to allow all entities, remove the key");
+            }
             return List.of();
         }
         if (permissions.contains(Permission.ADMINISTER)) {

@@ -89,6 +89,7 @@ class SecurityFileTest {
                     read-state | {entities: ['van/${username}*']} | has '*' after a variable
                     read-state | {entities: []} | expected a list of strings
                     read-state | {categories: [van]} | readable.entities: is missing
+                    read-state | null | to allow all entities, remove the key
                     read-world | {entities: [van/1]} | this role has neither
                     read-state, administer | {entities: [van/1]} | reveals all entities
                     """)

@@ -11,25 +11,28 @@ import java.util.TreeMap;
 /** The set of all entity ids that match any of some {@link EntityPattern}s. Immutable. */
 public final class EntityScope {
 
-    public static final EntityScope ALL = of(List.of(new EntityPattern("", true)));
-    public static final EntityScope NONE = of(List.of());
+    public static final EntityScope ALL = new EntityScope(List.of(new EntityPattern("", true)));
+    public static final EntityScope NONE = new EntityScope(List.of());
 
     /** The patterns by their text. No id matches two of them. */
     private final NavigableMap<String, EntityPattern> patterns = new TreeMap<>();
 
-    private EntityScope() {}
+    private final boolean isAll;
 
-    public static EntityScope of(Collection<EntityPattern> patterns) {
-        EntityScope scope = new EntityScope();
+    private EntityScope(Collection<EntityPattern> given) {
         // In this order, a prefix comes before the patterns that it makes redundant.
-        patterns.stream()
+        given.stream()
                 .sorted(Comparator.comparing(EntityPattern::text).thenComparing(each -> !each.prefix()))
                 .forEachOrdered(each -> {
-                    if (!scope.contains(each.text())) {
-                        scope.patterns.put(each.text(), each);
+                    if (!contains(each.text())) {
+                        patterns.put(each.text(), each);
                     }
                 });
-        return scope;
+        this.isAll = patterns.containsKey("");
+    }
+
+    public static EntityScope of(Collection<EntityPattern> patterns) {
+        return patterns.isEmpty() ? NONE : new EntityScope(patterns);
     }
 
     /** Tests an id, in logarithmic time. */
@@ -39,7 +42,7 @@ public final class EntityScope {
     }
 
     public boolean isAll() {
-        return patterns.containsKey("");
+        return isAll;
     }
 
     /** Returns the patterns in the order of the ids that they match. No id matches two of them. */
