@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.history.HistoryRule;
@@ -73,9 +74,15 @@ record Segment(long id, List<TopicFilter> filters, boolean replayed, Instant fir
         return table(id);
     }
 
-    /** Returns false if this segment certainly has no duplicate of the message. */
+    /**
+     * Returns false if this segment certainly has no duplicate of the message. A live reading cannot have arrived
+     * before its time. Without that test, one replayed row that is dated ahead costs a search for each live message.
+     */
     boolean mayContain(Change.Message message) {
-        return !message.time().isBefore(first)
+        boolean isNewer = !message.segment().replayed()
+                && MessageTime.isAhead(message.time().toEpochMilli(), lastArrived.toEpochMilli());
+        return !isNewer
+                && !message.time().isBefore(first)
                 && !message.time().isAfter(last)
                 && filters.get(0).matches(message.topic());
     }

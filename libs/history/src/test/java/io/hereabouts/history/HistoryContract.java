@@ -401,6 +401,27 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldNotSearchAReplayThatIsDatedAheadForDuplicatesOfLiveMessages() throws Exception {
+        new Partition()
+                .add(NOON, VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), ""))
+                .add(NOON, VAN, replayed(fix("fleet/7", day(9_000), 1, "2"), ""))
+                .recordWith(FLEET);
+        Segment replay =
+                database.read(sql -> Segment.during(sql, TimeRange.ALL)).get(0);
+
+        assertThat(replay.mayContain(messageAt(day(1), /* isReplayed= */ false)))
+                .isFalse();
+        assertThat(replay.mayContain(messageAt(day(1), /* isReplayed= */ true))).isTrue();
+        assertThat(replay.mayContain(messageAt(NOON.plusSeconds(30), /* isReplayed= */ false)))
+                .isTrue();
+    }
+
+    private static Change.Message messageAt(Instant time, boolean isReplayed) {
+        Segment.Key segment = Segment.Key.of(List.of(FLEET), time, isReplayed);
+        return new Change.Message(segment, VAN, time, 0, 0, time, null, "fleet/7", "1", null);
+    }
+
+    @Test
     void shouldAddOnlyTheMissingReadingsOfAReplayedLog() throws Exception {
         Partition log =
                 new Partition().add(NOON, VAN, Publications.dated("fleet/7", NOON, 1, "{\"a\": 1.0, \"b\": 2}"));
