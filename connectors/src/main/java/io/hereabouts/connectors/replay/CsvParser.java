@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** Parses lines of CSV into JSON objects, whose keys are the column names of a header. Immutable. */
 final class CsvParser implements LineParser {
@@ -35,22 +34,16 @@ final class CsvParser implements LineParser {
 
     private final CsvFormat format;
     private final List<String> names;
-    private final int[] converted;
 
     /**
      * Creates a parser for a file with this header.
      *
      * @param needed the columns that the header must contain
-     * @param omitsOthers whether the objects may lack the other columns, whose conversion takes most of the time for a
-     *     wide file
      * @throws IllegalArgumentException if a needed column is missing, or two columns have the same name
      */
-    CsvParser(CsvFormat format, List<String> header, Set<String> needed, boolean omitsOthers) {
+    CsvParser(CsvFormat format, List<String> header, Set<String> needed) {
         this.format = format;
         this.names = header.stream().map(String::strip).toList();
-        this.converted = IntStream.range(0, names.size())
-                .filter(i -> !omitsOthers || needed.contains(names.get(i)))
-                .toArray();
         Set<String> known = new HashSet<>();
         for (String name : names) {
             if (!known.add(name) && !name.isEmpty()) {
@@ -72,7 +65,7 @@ final class CsvParser implements LineParser {
             throw new BadLineException(Kind.COLUMNS, "has " + values.size() + " columns, expected " + names.size());
         }
         ObjectNode row = JsonNodeFactory.instance.objectNode();
-        for (int i : converted) {
+        for (int i = 0; i < names.size(); i++) {
             row.set(names.get(i), json(values.get(i), format.decimalComma()));
         }
         return row;

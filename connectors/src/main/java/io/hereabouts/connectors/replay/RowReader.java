@@ -77,11 +77,7 @@ final class RowReader implements Readings {
         }
         CsvFormat csv = mapping.file().csv();
         try {
-            return new CsvParser(
-                    csv,
-                    csv.header().isEmpty() ? firstLine() : csv.header(),
-                    mapping.columns(),
-                    mapping.shared().readsOnlyPayloadKeys());
+            return new CsvParser(csv, csv.header().isEmpty() ? firstLine() : csv.header(), mapping.columns());
         } catch (IllegalArgumentException e) {
             throw new InvalidFileException(file, String.valueOf(e.getMessage()));
         }

@@ -54,7 +54,6 @@ public final class Mapping {
     private final @Nullable TimeRule time;
     private final @Nullable Map<String, RuleValue> fields;
     private final Set<String> payloadKeys;
-    private final boolean readsOnlyPayloadKeys;
 
     /** Parses the keys. Problems are recorded in {@code written}; after a problem, the mapping must not be used. */
     Mapping(StrictObject written, Set<String> variables, List<String> wildcards) {
@@ -81,7 +80,6 @@ public final class Mapping {
                 .map(names -> readFields(names, scope))
                 .orElse(null);
         this.payloadKeys = scope.payloadKeys();
-        this.readsOnlyPayloadKeys = fields != null && scope.readsOnlyPayloadKeys();
         Stream.of("format", "each", "fields")
                 .filter(key -> written.has(key) && !written.has("to"))
                 .findFirst()
@@ -122,11 +120,6 @@ public final class Mapping {
     /** Returns the top-level keys of the payload that the mapping reads, which in a file are columns. */
     public Set<String> payloadKeys() {
         return payloadKeys;
-    }
-
-    /** Returns true if the other keys of a payload cannot affect the derived publications. */
-    public boolean readsOnlyPayloadKeys() {
-        return readsOnlyPayloadKeys;
     }
 
     /** Returns whether the mapping has {@code to}. */

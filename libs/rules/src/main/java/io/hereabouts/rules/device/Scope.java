@@ -24,7 +24,6 @@ final class Scope {
     /** The limit on the placeholders in a template, each of which can be an expression that runs for every item. */
     private static final int MAX_PLACEHOLDERS = 16;
 
-    private static final Pattern COLUMN = Pattern.compile("payload\\.(\\w+)");
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
     /** A template, or one of its placeholders. */
@@ -35,7 +34,6 @@ final class Scope {
     private final Set<String> variables;
     private final List<String> wildcards;
     private final Set<String> payloadKeys = new HashSet<>();
-    private boolean readsOnlyPayloadKeys = true;
 
     /** @param wildcards the names of the wildcards in the topic pattern of a publish rule */
     Scope(Set<String> variables, List<String> wildcards) {
@@ -50,11 +48,6 @@ final class Scope {
     /** Returns the top-level keys of the payload that the values parsed so far read. */
     Set<String> payloadKeys() {
         return Set.copyOf(payloadKeys);
-    }
-
-    /** Returns false if an expression may also test for other keys, or use the payload as a whole. */
-    boolean readsOnlyPayloadKeys() {
-        return readsOnlyPayloadKeys;
     }
 
     DeviceExpression condition(String source) {
@@ -109,10 +102,6 @@ final class Scope {
             }
         }
         payloadKeys.addAll(expression.payloadKeys());
-        if (expression.variables().contains("payload")
-                && !COLUMN.matcher(expression.toString()).matches()) {
-            readsOnlyPayloadKeys = false;
-        }
         return expression;
     }
 
