@@ -10,6 +10,7 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.micrometer.core.instrument.Counter;
@@ -41,6 +42,7 @@ final class EdgeForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(EdgeForwarder.class);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_LOGGED_CHARACTERS = 500;
 
     /**
      * The limit on the memory of the messages that wait to be sent. This buffer keeps the caller's network thread free
@@ -63,8 +65,8 @@ final class EdgeForwarder {
     /** The bytes of a user property besides its name and its value. */
     private static final int PROPERTY_BYTES = 5;
 
-    /** The reason codes with which an edge closes the connection because of the content of a PUBLISH. */
-    private static final Set<Mqtt5DisconnectReasonCode> INVALID_PUBLISH = Set.of(
+    /** The reason codes with which a receiver closes the connection because of the content of a PUBLISH. */
+    static final Set<Mqtt5DisconnectReasonCode> INVALID_PUBLISH = Set.of(
             Mqtt5DisconnectReasonCode.MALFORMED_PACKET,
             Mqtt5DisconnectReasonCode.PROTOCOL_ERROR,
             Mqtt5DisconnectReasonCode.TOPIC_NAME_INVALID,
@@ -153,7 +155,10 @@ final class EdgeForwarder {
                 });
     }
 
-    /** Drops RETAIN if the edge's retained memory is full, because that does not pass, and would stop the whole feed. */
+    /**
+     * Drops RETAIN if the edge's retained memory is full, because that does not pass, and would stop the whole feed.
+     * Only the Reason String tells this refusal from an outage of Kafka, after which RETAIN must be kept.
+     */
     private static CompletableFuture<Mqtt5PublishResult> publish(Mqtt5Publish message, Mqtt5AsyncClient edge) {
         return edge.publish(message)
                 .exceptionallyCompose(failure -> MqttFailures.of(failure).contains("edge.retained-bytes")
@@ -207,10 +212,15 @@ final class EdgeForwarder {
             nextWarningNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
             LOG.warn(
                     "Skipped a message on {}, which the edge refuses: {}; {} skipped so far",
-                    message.getTopic().toString().replaceAll("\\p{Cc}", "?"),
-                    reason,
+                    printable(message.getTopic().toString()),
+                    printable(reason),
                     (long) refused.count());
         }
+    }
+
+    /** Keeps a text that the other broker has chosen from forging or flooding the lines of the log. */
+    static String printable(String text) {
+        return Excerpt.of(text, MAX_LOGGED_CHARACTERS).replaceAll("\\p{Cc}", "?");
     }
 
     /** Waits until the edge has answered all messages in flight, or until the timeout. */

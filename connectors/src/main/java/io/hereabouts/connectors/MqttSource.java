@@ -205,7 +205,14 @@ final class MqttSource implements Connector {
     }
 
     private String brokerFailure(Throwable cause) {
-        return "cannot read from " + config.brokerName() + ": " + MqttFailures.of(cause);
+        String failure =
+                "cannot read from " + config.brokerName() + ": " + EdgeForwarder.printable(MqttFailures.of(cause));
+        // Mosquitto passes on invalid properties, and the library can neither skip nor acknowledge such a message.
+        boolean isInvalid = cause instanceof Mqtt5DisconnectException e
+                && EdgeForwarder.INVALID_PUBLISH.contains(e.getMqttMessage().getReasonCode());
+        return isInvalid
+                ? failure + "; if the broker repeats this message, add --mqtt311, which omits all properties"
+                : failure;
     }
 
     /** Returns whether a broker or an edge has refused a CONNECT or a SUBSCRIBE for a reason that is not temporary. */

@@ -13,11 +13,13 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -33,7 +35,7 @@ class BatchPublisherTest {
     private final MeterRegistry metrics = new SimpleMeterRegistry();
     private final List<MemorySink> opened = new ArrayList<>();
     private final List<ProducerRecord<byte[], byte[]>> deadLetters = new ArrayList<>();
-    private boolean arePublicationsRefused;
+    private int flushesUntilOutage = Integer.MAX_VALUE;
     private boolean areDeadLettersRefused;
     private Optional<String> outage = Optional.empty();
 
@@ -80,13 +82,13 @@ class BatchPublisherTest {
     void shouldRepeatAFailedBatchWithTheSameIdsAndANewProducer() throws Exception {
         BatchPublisher publisher = publisher(null);
         publisher.add(List.of(record(0, "{\"n\":0}"), record(1, null), record(2, "{\"n\":2}")));
-        arePublicationsRefused = true;
+        flushesUntilOutage = 0;
 
         assertThatThrownBy(() -> publisher.flush(false)).isInstanceOf(KafkaException.class);
         assertThat(publisher.isIdle()).isFalse();
         assertThat(count("published")).isZero();
 
-        arePublicationsRefused = false;
+        flushesUntilOutage = Integer.MAX_VALUE;
         assertThat(publisher.flush(false)).hasSize(3);
         assertThat(opened).map(sink -> sink.isClosed).containsExactly(true, false);
         assertThat(opened.get(1).sent).hasSize(2).isEqualTo(opened.get(0).sent);
@@ -120,6 +122,32 @@ class BatchPublisherTest {
 
         assertThat(payloads()).containsExactly("{\"id\":1}", "{\"id\":2}");
         assertThat(count("dead.letters", "reason", "entity")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldWriteLongListsInPartsAndRepeatOnlyTheFailedPart() throws Exception {
+        String mapping = "{each: payload, entity: '{item.id}', to: t}";
+        BatchPublisher publisher =
+                publisherOf(SourceRecordsTest.records(mapping, false, null, UserPropertyNames.DEFAULT));
+        // Each record gives about 1 MB of publications, so the batch has more than two parts of 16 MiB.
+        String list = Collections.nCopies(100, "{\"id\":1,\"x\":\"" + "x".repeat(9_000) + "\"}")
+                .toString();
+        publisher.add(
+                IntStream.range(0, 40).mapToObj(offset -> record(offset, list)).toList());
+        flushesUntilOutage = 1;
+
+        assertThatThrownBy(() -> publisher.flush(false)).isInstanceOf(KafkaException.class);
+        int firstPart = (int) count("published");
+        assertThat(firstPart).isBetween(1_000, 2_000);
+
+        flushesUntilOutage = Integer.MAX_VALUE;
+        assertThat(publisher.flush(false)).hasSize(40);
+        assertThat(opened.get(1).sent).hasSize(4_000 - firstPart);
+        assertThat(opened.stream()
+                        .flatMap(sink -> sink.sent.stream())
+                        .map(Publication::getPublicationId)
+                        .distinct())
+                .hasSize(4_000);
     }
 
     @Test
@@ -205,7 +233,7 @@ class BatchPublisherTest {
 
         @Override
         public void flush() throws SinkFailedException {
-            if (arePublicationsRefused) {
+            if (flushesUntilOutage-- <= 0) {
                 throw new SinkFailedException("Kafka is down", new TimeoutException());
             }
         }

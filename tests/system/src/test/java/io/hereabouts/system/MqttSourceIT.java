@@ -261,6 +261,69 @@ class MqttSourceIT {
     }
 
     @Test
+    void shouldRetryAfterATemporaryRefusalAndKeepRetain() throws Exception {
+        cluster.startRouter();
+        int edge = cluster.startEdge("edge").port();
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
+        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", edge));
+        String zone = "ENTITY (" + Cluster.CITY.centralZone() + ")";
+
+        // Without a resolver, the edge cannot look up this geofence.
+        device.blocking()
+                .publish(retained("a/1", "waiting")
+                        .extend()
+                        .userProperties(MqttPackets.userProperties("geofence", zone))
+                        .build());
+        await().atMost(TIMEOUT).until(() -> source.output().contains("0x97 QUOTA_EXCEEDED"));
+        awaitReadiness(source, 503);
+        cluster.startResolver(cluster.newWorld(Cluster.CITY));
+
+        awaitMetric(source, "hereabouts_source_published_total", 1);
+        awaitMetric(source, "hereabouts_source_refused_total", 0);
+        awaitReadiness(source, 200);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        cluster.meters.get("hereabouts.edge.retained").gauge().value() == 1);
+    }
+
+    @Test
+    void shouldNameTheWayPastAMessageThatItCannotDecode() throws Exception {
+        EmbeddedStack stack = cluster.startStack(List.of());
+        MqttTestClient subscriber = subscriber(stack, "a/#");
+        MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
+        Jvm command = command("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort());
+        ChildProcess stuck = ready(cluster.add(command.start()));
+
+        String publish =
+                "mosquitto_pub -V 5 -h 127.0.0.1 -q 1 -t a/1 -m kept -D publish payload-format-indicator 2 -p ";
+        Command.run(List.of((publish + mosquitto.port).split(" ", -1))).requireSuccess();
+
+        await().atMost(TIMEOUT).until(() -> stuck.output().contains("add --mqtt311"));
+        stuck.terminate(TIMEOUT);
+        ready(cluster.add(command.arguments("--mqtt311").start()));
+        await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("kept"));
+    }
+
+    @Test
+    void shouldNotLetABrokerForgeLinesOfTheLog() throws Exception {
+        ServerSocket broker = cluster.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        broker.setSoTimeout((int) TIMEOUT.toMillis());
+        ChildProcess source = source(
+                "mqtt://127.0.0.1:" + broker.getLocalPort(),
+                "#",
+                cluster.startEdge("edge").port());
+
+        // A CONNACK with the reason code 0x87, and a Reason String that has a line break and an escape.
+        Socket connection = cluster.add(broker.accept());
+        assertThat(connection.getInputStream().read()).isEqualTo(0x10);
+        connection.getOutputStream().write(new byte[] {0x20, 10, 0, (byte) 0x87, 7, 0x1F, 0, 4, 'a', '\n', 0x1B, 'b'});
+
+        assertThat(source.awaitExit(TIMEOUT)).isOne();
+        assertThat(source.output()).contains("NOT_AUTHORIZED: a??b");
+    }
+
+    @Test
     void shouldFallBackToMqtt311AndSurviveOutagesOfTheBroker() throws Exception {
         EmbeddedStack stack = cluster.startStack(List.of());
         MqttTestClient subscriber = subscriber(stack, "a/#");
