@@ -55,10 +55,7 @@ record RuleCosts(WorldModel world, ResolutionLimits limits, LongSupplier nanos) 
                 .sorted(Comparator.comparing(each -> !unchanged.contains(each)))
                 .toList()) {
             try {
-                List<EntityId> selected = world.resolve(rule.descriptor()).selected();
-                int size = rule.members() == null
-                        ? selected.size()
-                        : Membership.estimate(world, selected, rule.members(), free);
+                int size = sizeOf(rule, free);
                 if (size > free) {
                     throw UnresolvableException.tooManyTogether(size, free);
                 }
@@ -77,6 +74,20 @@ record RuleCosts(WorldModel world, ResolutionLimits limits, LongSupplier nanos) 
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the number of entities that each tracker keeps in memory for a rule. */
+    private int sizeOf(RuleNeighborhood rule, int free) throws UnresolvableException, WorldUnavailableException {
+        List<EntityId> selected = world.resolve(rule.descriptor()).selected();
+        if (rule.members() != null) {
+            return Membership.estimate(world, selected, rule.members(), free);
+        }
+        if (rule.isAggregate()) {
+            // The places are the geofences of a collection, which has counted them already.
+            Membership.checkCount(selected.size());
+            return 0;
+        }
+        return selected.size();
     }
 
     private long deadline() {

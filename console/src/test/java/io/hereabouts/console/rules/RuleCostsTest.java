@@ -10,11 +10,13 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.world.ChangeSet;
+import io.hereabouts.world.Membership;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,12 +36,16 @@ class RuleCostsTest {
     @BeforeEach
     void fillWorld() throws Exception {
         world.apply(ChangeSet.upsert(Stream.of("site/1", "site/2", "stop/1", "stop/2")
-                .map(id -> new PhysicalEntity(
-                        EntityId.of(id),
-                        GeometryCodec.readWkt("POINT (1 1)"),
-                        new TreeSet<>(Set.of(Category.of(id.substring(0, 4)))),
-                        EntityProperties.NONE))
+                .map(RuleCostsTest::point)
                 .toList()));
+    }
+
+    private static PhysicalEntity point(String id) {
+        return new PhysicalEntity(
+                EntityId.of(id),
+                GeometryCodec.readWkt("POINT (1 1)"),
+                new TreeSet<>(Set.of(Category.of(id.substring(0, 4)))),
+                EntityProperties.NONE);
     }
 
     @Test
@@ -58,6 +64,19 @@ class RuleCostsTest {
         assertThat(check("{}", rule.formatted("tree"))).isEmpty();
         assertThat(check("{}", rule.formatted("stop")))
                 .startsWith("aggregates.all is too costly: $: the places and their members are more than 3");
+    }
+
+    @Test
+    void shouldRefuseAnAggregateOnACollectionWithTooManyGeofences() throws Exception {
+        InMemoryWorld large = new InMemoryWorld(ResolutionLimits.DEFAULT);
+        large.apply(ChangeSet.upsert(IntStream.rangeClosed(0, Membership.MAX_PLACES)
+                .mapToObj(number -> point("site/" + number))
+                .toList()));
+        String counted = collections(SITES) + "\naggregates: {vans: {collection: sites}}";
+
+        assertThat(check("{}", counted)).as("the geofences count once").isEmpty();
+        assertThat(check(new RuleCosts(large, ResolutionLimits.DEFAULT, () -> 0), collections(SITES), counted))
+                .isEqualTo("aggregates.vans is too costly: $: has 50001 places, the limit is 50000");
     }
 
     @Test
@@ -86,8 +105,11 @@ class RuleCostsTest {
     }
 
     private String check(String before, String after) throws Exception {
-        return new RuleCosts(world, LIMITS, () -> nanos += step.toNanos())
-                .check(
+        return check(new RuleCosts(world, LIMITS, () -> nanos += step.toNanos()), before, after);
+    }
+
+    private static String check(RuleCosts costs, String before, String after) throws Exception {
+        return costs.check(
                         RuleSet.parse(before, DescriptorLimits.DEFAULT).neighborhoods(),
                         RuleSet.parse(after, DescriptorLimits.DEFAULT).neighborhoods())
                 .map(Object::toString)

@@ -90,8 +90,12 @@ public record RuleSet(
         }
         for (AggregateRule rule : aggregates) {
             Optional.ofNullable(rule.places())
-                    .ifPresent(
-                            places -> all.add(new RuleNeighborhood("aggregates", rule.name(), places, rule.members())));
+                    .ifPresent(places -> all.add(
+                            new RuleNeighborhood(RuleNeighborhood.AGGREGATES, rule.name(), places, rule.members())));
+            collections.stream()
+                    .filter(collection -> collection.name().equals(rule.collection()))
+                    .forEach(places -> all.add(
+                            new RuleNeighborhood(RuleNeighborhood.AGGREGATES, rule.name(), places.descriptor())));
         }
         new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
                 .ifPresent(

@@ -112,7 +112,8 @@ public final class Membership {
         return (int) Math.round(size * factor);
     }
 
-    private static void checkCount(int places) throws UnresolvableException {
+    /** Throws if an aggregate cannot have so many places. */
+    public static void checkCount(int places) throws UnresolvableException {
         if (places > MAX_PLACES) {
             throw UnresolvableException.exceeds(
                     Reason.TOO_MANY_ENTITIES, "has " + places + " places, the limit is " + MAX_PLACES);
