@@ -7,7 +7,6 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.EntityState;
-import io.hereabouts.schemas.avro.LiveTopic;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
@@ -37,6 +36,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +135,7 @@ public final class EntityTrack {
         // 3. A duplicate ends here. It is a sign of life, because a parked device may repeat its last reading.
         if (isDuplicate(report)) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
-            restartSilenceTimers(report, events.size());
+            restartSilenceTimers(report, events.size(), /* isNews= */ false);
             return Outcome.DUPLICATE;
         }
 
@@ -149,9 +149,10 @@ public final class EntityTrack {
             alarms.removeTopic(report.topic());
             return Outcome.APPLIED;
         }
+        boolean isNews = false;
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
-            storePayload(report);
+            isNews = storePayload(report);
         }
 
         // 5. The location begins and ends visits to geofences, in the present or in a gap.
@@ -163,7 +164,7 @@ public final class EntityTrack {
 
         // 6. A live message restarts the silence timers, whatever its event time.
         if (report.isLive()) {
-            restartSilenceTimers(report, firstEvent);
+            restartSilenceTimers(report, firstEvent, isNews);
         }
         if (isFirst) {
             silence.reconcile();
@@ -220,10 +221,10 @@ public final class EntityTrack {
         }
     }
 
-    private void restartSilenceTimers(Report report, int firstEvent) {
+    private void restartSilenceTimers(Report report, int firstEvent, boolean isNews) {
         // The event "resumed" has the new location, but precedes the events that this location causes.
         int geofenceEvents = events.size() - firstEvent;
-        silence.onLivePublication(report.topic(), report.appendedAt());
+        silence.onLivePublication(report.topic(), report.appendedAt(), isNews);
         Collections.rotate(events.subList(firstEvent, events.size()), -geofenceEvents);
     }
 
@@ -254,8 +255,10 @@ public final class EntityTrack {
     /**
      * Stores the payload of a publication, unless a newer payload is stored for the same topic name. The payloads stay
      * ordered by time, and the oldest is evicted if there are too many.
+     *
+     * @return false if the publication is late, or repeats the stored payload and its time
      */
-    private void storePayload(Report report) {
+    private boolean storePayload(Report report) {
         long last = 0;
         for (StatePayload stored : payloads) {
             last = stored.getTopic().equals(report.topic()) ? stored.getTime() : last;
@@ -265,16 +268,19 @@ public final class EntityTrack {
                 ? report.timeAfter(last)
                 : Math.min(report.reading().time(), report.appendedAt());
         if (last != 0 && time < last) {
-            return;
+            return false;
         }
         ByteBuffer payload = report.publication().getPayload();
+        StatePayload latest = new StatePayload(
+                report.topic(), time, payload.remaining() > MessageContent.MAX_STORED_PAYLOAD_BYTES ? null : payload);
+        boolean isNews = !payloads.contains(latest);
         payloads.removeIf(stored -> stored.getTopic().equals(report.topic()));
-        payloads.add(new StatePayload(
-                report.topic(), time, payload.remaining() > MessageContent.MAX_STORED_PAYLOAD_BYTES ? null : payload));
+        payloads.add(latest);
         payloads.sort(BY_TIME);
         if (payloads.size() > MessageContent.MAX_STORED_PAYLOADS) {
             payloads.remove(0);
         }
+        return isNews;
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
@@ -338,10 +344,9 @@ public final class EntityTrack {
         }
 
         private Contributions.Latest withArrival(StatePayload payload) {
-            for (LiveTopic topic : silence.liveTopics()) {
-                if (topic.getTopic().equals(payload.getTopic())) {
-                    return new Contributions.Latest(payload, topic.getLastHeard(), /* isReplayed= */ false);
-                }
+            OptionalLong arrival = silence.lastNews(payload.getTopic());
+            if (arrival.isPresent()) {
+                return new Contributions.Latest(payload, arrival.getAsLong(), /* isReplayed= */ false);
             }
             // A will, or a replay before the first live message, has no stored time of arrival.
             boolean isLive = silence.hasOwnLiveMessages();

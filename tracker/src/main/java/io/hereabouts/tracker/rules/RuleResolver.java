@@ -2,12 +2,14 @@ package io.hereabouts.tracker.rules;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.aggregate.Aggregate;
 import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
@@ -31,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -125,7 +128,8 @@ public final class RuleResolver {
 
     /**
      * Resolves the rules that are new or are affected by a change, and updates {@link #rules}. If the collections with
-     * moving geofences have changed, waits until their positions are loaded.
+     * moving geofences have changed, waits until their positions are loaded. The first call leaves the
+     * {@code members} of aggregates to the second.
      *
      * @param wait the maximum time to wait for a change of the world model if the rules are unchanged
      * @return false if nothing was updated, because these rules were superseded meanwhile
@@ -140,9 +144,11 @@ public final class RuleResolver {
         }
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
         changes.forEach(entities::onChange);
+        // The members of aggregates can take a minute, which must not delay the events after a start.
+        Map<String, Definition<Membership>> places = before == null ? Map.of() : placesOf(document);
         if (!collections.update(fixedCollectionsOf(document), changes, () -> isSuperseded.test(document))
                 || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))
-                || !memberships.update(placesOf(document), changes, () -> isSuperseded.test(document))) {
+                || !memberships.update(places, changes, () -> isSuperseded.test(document))) {
             return false;
         }
         Map<String, GeofenceCollection> geofences = collections.members();
@@ -242,9 +248,29 @@ public final class RuleResolver {
                 current.add(new RuleProblem("aggregates", rule.name(), problem));
             }
         }
+        document.alarms().forEach(rule -> unknownAggregate(rule.topic(), document)
+                .ifPresent(problem -> current.add(new RuleProblem("alarms", rule.name(), problem))));
+        document.history().forEach(rule -> unknownAggregate(rule.topic(), document)
+                .ifPresent(problem -> current.add(new RuleProblem("history", rule.name(), problem))));
         current.stream().filter(each -> !problems.contains(each)).forEach(each -> LOG.warn("The rule {}", each));
         current.addAll(waiting);
         problems = current;
+    }
+
+    /** Returns a problem if a topic filter is meant for the results of an aggregate, but cannot match any. */
+    private static Optional<String> unknownAggregate(TopicFilter topic, RuleSet document) {
+        if (!TrackerTopics.isAggregate(topic.value())) {
+            return Optional.empty();
+        }
+        String[] levels =
+                topic.value().substring(TrackerTopics.AGGREGATES.length()).split("/", 2);
+        boolean canMatch = document.aggregates().stream()
+                .anyMatch(rule -> levels[0].equals("#")
+                        || (levels.length == 2 && (levels[0].equals("+") || levels[0].equals(rule.name()))));
+        return canMatch
+                ? Optional.empty()
+                : Optional.of("selects no result of any aggregate; expected 'topic' to match "
+                        + TrackerTopics.AGGREGATES + "<aggregate>/<place id>");
     }
 
     /** Returns the alarms of new rules. An unchanged alarm keeps its record of failures. */

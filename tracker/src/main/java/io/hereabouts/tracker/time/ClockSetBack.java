@@ -42,7 +42,10 @@ public final class ClockSetBack {
         }
         if (copy.getLiveTopics() != null) {
             copy.getLiveTopics()
-                    .replaceAll(each -> new LiveTopic(each.getTopic(), Math.min(each.getLastHeard(), appendedAt)));
+                    .replaceAll(each -> new LiveTopic(
+                            each.getTopic(),
+                            Math.min(each.getLastHeard(), appendedAt),
+                            Math.min(each.getLastNews(), appendedAt)));
         }
         copy.getPayloads()
                 .replaceAll(

@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.tracker.TrackerDriver;
+import io.hereabouts.tracker.geofence.MovingEntities;
+import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.rules.RuleResolver;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tracker's topology and the aggregator's topology, and passes the records between them. */
 class AggregatesTest {
@@ -203,6 +209,54 @@ class AggregatesTest {
 
         report("garage/1", "{\"free\": 5}");
         assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60_000})
+    void shouldNotReviveAnExpiredMemberByADuplicateOrALateMessage(int millisEarlier) throws Exception {
+        tracker.useRules(PARKING + "silence: {quiet: {topic: 'parking/#', after: 300}}");
+        long time = tracker.now();
+        reportAt(time);
+        tracker.pass(Duration.ofMinutes(11));
+        assertThat(results()).containsEntry("district/west", "{members:2,reporting:0}");
+
+        reportAt(time - millisEarlier);
+
+        assertThat(results()).containsEntry("district/west", "{members:2,reporting:0}");
+        assertThat(tracker.eventTopics()).containsExactly("quiet/silent", "quiet/resumed");
+        reportAt(time + 1);
+        assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
+    }
+
+    private void reportAt(long time) {
+        tracker.publish("garage/1", TrackerDriver.dated(tracker.message("parking/state", "{\"free\": 5}"), time));
+    }
+
+    @Test
+    void shouldResolveTheMembersOnlyAfterTheStart() throws Exception {
+        var resolver = new RuleResolver(tracker.world, moving -> MovingEntities.NONE, 100, newer -> false);
+        RuleSet rules = RuleSet.parse(PARKING, DescriptorLimits.DEFAULT);
+
+        resolver.update(rules, Duration.ZERO);
+        ResolvedRules first = resolver.rules();
+        resolver.update(rules, Duration.ZERO);
+
+        assertThat(first.aggregates().resolved()).isEmpty();
+        assertThat(first.aggregates().hasRemoved("parking")).isFalse();
+        assertThat(resolver.rules().aggregates().resolved()).containsOnlyKeys("parking");
+        assertThat(resolver.rules().epoch()).as("the sweep's trigger").isGreaterThan(first.epoch());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"parkng/#, 2", "parking, 2", "parking/#, 0", "+/district/west, 0", "'#', 0"})
+    void shouldWarnOfATopicFilterThatMatchesNoResult(String filter, int problems) throws Exception {
+        String topic = "topic: '$hereabouts/aggregates/" + filter + "'";
+
+        tracker.useRules(PARKING + "alarms: {full: {" + topic + ", raise: payload.free < 3}}\n" + "history: {free: {"
+                + topic + "}}");
+
+        assertThat(tracker.resolver.problems()).hasSize(problems).allMatch(problem -> problem.text()
+                .startsWith("selects no result"));
     }
 
     @Test
