@@ -51,7 +51,8 @@ final class ExpectedAlarms {
             mayBeBackdated |= isFast && speed > 50;
             return;
         }
-        mayBeBackdated &= speed > 50;
+        // A second message with the same time also ends the last gap, and so continues the late messages in that gap.
+        mayBeBackdated = speed > 50 && (mayBeBackdated || time == lastTime);
         if (speed > 50 && !isFast) {
             fastSinceTime = time;
             fastSinceUptime = uptime;
