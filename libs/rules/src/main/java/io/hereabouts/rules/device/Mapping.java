@@ -321,7 +321,7 @@ public final class Mapping {
         }
     }
 
-    /** Stops the writing of a payload early, because fields and CBOR's references can repeat a large value. */
+    /** Stops the writing of a payload early, because fields can repeat a large value. */
     private static final class LimitedBytes extends OutputStream {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final int limit;

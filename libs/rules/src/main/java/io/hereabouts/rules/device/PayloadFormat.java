@@ -1,13 +1,22 @@
 package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.dataformat.cbor.CBORConstants;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.io.IOException;
+import java.io.UnsupportedEncodingException;
+import org.jspecify.annotations.Nullable;
 
 /** The key {@code format} of a mapping, which decodes a payload into JSON. Implementations are immutable. */
 interface PayloadFormat {
@@ -69,14 +78,36 @@ interface PayloadFormat {
     }
 
     private static PayloadFormat ofJackson(String name, JsonFactory factory) {
-        ObjectMapper mapper = new ObjectMapper(factory);
+        // Stripping the zeros of a long decimal fraction takes quadratic time.
+        ObjectMapper mapper =
+                new ObjectMapper(factory).configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
         return payload -> {
-            try {
-                return mapper.readTree(payload);
+            try (JsonParser parser = mapper.createParser(payload)) {
+                JsonNode tree = mapper.readTree(parser instanceof CBORParser cbor ? withoutReferences(cbor) : parser);
+                return tree == null ? MissingNode.getInstance() : tree;
             } catch (StreamConstraintsException e) {
                 throw tooLarge();
+            } catch (UnsupportedEncodingException e) {
+                throw new MissingValueException("the payload has " + e.getMessage() + ", which are not supported");
             } catch (IOException e) {
                 throw new MissingValueException("the payload is not " + name);
+            }
+        };
+    }
+
+    /**
+     * Refuses the extension "stringref" of CBOR. Jackson copies a referenced name or number for each reference, so a
+     * payload of 500 kB could fill any heap.
+     */
+    private static JsonParser withoutReferences(CBORParser cbor) {
+        return new JsonParserDelegate(cbor) {
+            @Override
+            public @Nullable JsonToken nextToken() throws IOException {
+                JsonToken token = cbor.nextToken();
+                if (cbor.getCurrentTags().contains(CBORConstants.TAG_ID_STRINGREF_NAMESPACE)) {
+                    throw new UnsupportedEncodingException("string references (tag 256)");
+                }
+                return token;
             }
         };
     }

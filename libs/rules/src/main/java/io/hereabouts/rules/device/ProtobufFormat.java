@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
@@ -108,7 +109,10 @@ final class ProtobufFormat implements PayloadFormat {
     public JsonNode decode(byte[] payload) throws MissingValueException {
         try {
             countValues(CodedInputStream.newInstance(payload), type, 1);
-            return object(DynamicMessage.newBuilder(type).mergeFrom(payload).buildPartial());
+            // The library would copy the unknown fields of a message each time that message occurs again.
+            var parser = DiscardUnknownFieldsParser.wrap(
+                    DynamicMessage.getDefaultInstance(type).getParserForType());
+            return object(parser.parsePartialFrom(payload));
         } catch (IOException e) {
             throw new MissingValueException("the payload is not a " + type.getFullName() + ": " + e.getMessage());
         }

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DerivationTest {
 
@@ -159,6 +160,16 @@ class DerivationTest {
 
         assertThat(payloads(match("format: cbor\nto: out", senml).derive()))
                 .containsExactly("[{\"0\":\"lon\",\"2\":10.125,\"8\":\"AQI=\"}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"d901008263616263d81900", "81d90100a163616263d81900", "a16161c6d90100c69f63616263d81900ff"})
+    void shouldRefuseTheStringReferencesOfCbor(String hex) throws Exception {
+        assertThat(match("format: cbor\nto: out", HexFormat.of().parseHex(hex))
+                        .derive()
+                        .problems())
+                .map(Derivation.Problem::reason)
+                .containsExactly("the payload has string references (tag 256), which are not supported");
     }
 
     @Test

@@ -9,6 +9,7 @@ import com.code_intelligence.jazzer.mutation.annotation.NotNull;
 import com.code_intelligence.jazzer.mutation.annotation.WithLength;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.testkit.fuzz.InputLimits;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -45,7 +46,19 @@ class MappingFuzzTest {
                         "c6".repeat(MAX_PAYLOAD - 1) + "01",
                         // References to one long string.
                         "d901009f7a0007a120" + "78".repeat(500_000) + "d81900".repeat(300_000) + "ff",
-                        "d901009f5a0007a120" + "78".repeat(500_000) + "d81900".repeat(300_000) + "ff")
+                        "d901009f5a0007a120" + "78".repeat(500_000) + "d81900".repeat(300_000) + "ff",
+                        // The same as names, and as bignums.
+                        "d901009f59c000" + "78".repeat(0xc000) + "a1d8190001".repeat(100_000) + "ff",
+                        "d901009f5903e0" + "78".repeat(0x3e0) + "c2d81900".repeat(400_000) + "ff",
+                        // Decimal fractions with 2,380 trailing zeros.
+                        "9f"
+                                + ("c48200c25903dd"
+                                                + HexFormat.of()
+                                                        .formatHex(BigInteger.TEN
+                                                                .pow(2_380)
+                                                                .toByteArray()))
+                                        .repeat(1_700)
+                                + "ff")
                 .map(digits -> arguments((Object) hex(digits)));
     }
 
@@ -70,6 +83,8 @@ class MappingFuzzTest {
                 arguments(descriptors, hex("2aa0f736" + "01".repeat(900_000))),
                 arguments(descriptors, hex("7b".repeat(MAX_PAYLOAD))),
                 arguments(descriptors, hex("7800".repeat(MAX_PAYLOAD / 2))),
+                // A header of GTFS Realtime with 300,000 unknown enum values, which then occurs 40,000 times more.
+                arguments(descriptors, hex("0ac0cf24" + "1063".repeat(300_000) + "0a00".repeat(40_000))),
                 arguments(descriptors, hex("32ffffffff0f")),
                 arguments(descriptors, hex("18e707")),
                 arguments(hex("0a00".repeat(60_000)), hex("")),
