@@ -38,6 +38,20 @@ final class GrantVariables {
         });
     }
 
+    static boolean occurIn(NeighborhoodDescriptor neighborhood) {
+        return neighborhood.canonicalText().contains("${");
+    }
+
+    /**
+     * Throws an {@link IllegalArgumentException} if a neighborhood has any variable but <code>${username}</code> in a
+     * reference. A client could otherwise inspect and follow any entity, by choosing its client id.
+     */
+    static void check(NeighborhoodDescriptor neighborhood) {
+        if (occurIn(neighborhood.replaceInReferences(id -> id.replace("${username}", "x")))) {
+            throw new IllegalArgumentException("has '${', expected only ${username}, and only in references");
+        }
+    }
+
     /** Fills in the references of a neighborhood. Returns empty if a value is missing, unsafe or too long. */
     static Optional<NeighborhoodDescriptor> fill(NeighborhoodDescriptor neighborhood, Identity identity) {
         try {

@@ -71,8 +71,10 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         Map<String, NeighborhoodDescriptor> named = new LinkedHashMap<>();
         file.objectsByName("neighborhoods").forEach((name, written) -> {
             try {
-                named.put(name, descriptors.parse(written.json()));
-            } catch (InvalidDescriptorException e) {
+                NeighborhoodDescriptor neighborhood = descriptors.parse(written.json());
+                named.put(name, neighborhood);
+                GrantVariables.check(neighborhood);
+            } catch (InvalidDescriptorException | IllegalArgumentException e) {
                 written.problem("", String.valueOf(e.getMessage()));
             }
         });
@@ -133,6 +135,9 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
                             "neighborhoods",
                             "has a neighborhood with a moving stage, whose location a publisher could fake");
                 }
+                if (neighborhoodsOf.stream().anyMatch(GrantVariables::occurIn)) {
+                    a.problem("neighborhoods", "has a neighborhood with ${username}, which works only in 'within'");
+                }
                 if (ids.isEmpty() && categories.isEmpty() && neighborhoodsOf.isEmpty()) {
                     a.problem("", "expected entities, categories or neighborhoods, or the word 'anything'");
                 }
@@ -146,7 +151,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         for (StrictObject grant : written.list("subscribe")) {
             SubscribeScope within = within(grant, named);
             List<NeighborhoodDescriptor> personal = named.values().stream()
-                    .filter(each -> each.canonicalText().contains("${")
+                    .filter(each -> GrantVariables.occurIn(each)
                             && within instanceof SubscribeScope.Some some
                             && some.neighborhoods().contains(each.id()))
                     .sorted(Comparator.comparing(NeighborhoodDescriptor::canonicalText))

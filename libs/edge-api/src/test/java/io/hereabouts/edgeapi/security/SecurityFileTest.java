@@ -19,6 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SecurityFileTest {
 
@@ -300,6 +301,29 @@ class SecurityFileTest {
                         .formatted(MOVING);
 
         assertThatThrownBy(() -> parse(file)).hasMessageContaining("moving stage");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "references: ['van/${clientid}'], categories: [road]",
+                "references: ['van/${username}/${user}'], categories: [road]",
+                "categories: [van], filter: \"properties.owner != '${username}'\""
+            })
+    void shouldRefuseAnyVariableInANeighborhoodButTheUserNameInAReference(String stage) {
+        assertThatThrownBy(() -> parse("neighborhoods: {own: {stages: [{" + stage + "}]}}"))
+                .hasMessageContaining("neighborhoods.own: has '${', expected only ${username}, and only in references");
+    }
+
+    @Test
+    void shouldRefuseAVariableInTheNeighborhoodOfAGrantToPublish() {
+        String file =
+                """
+                neighborhoods: {own: {stages: [{references: ['zone/${username}'], categories: [road]}]}}
+                roles: {r: {publish: [{topics: t, about: {neighborhoods: [own]}}]}}
+                """;
+
+        assertThatThrownBy(() -> parse(file)).hasMessageContaining("${username}, which works only in 'within'");
     }
 
     @Test

@@ -71,6 +71,15 @@ class DeviceRulesTest {
         assertThat(own.contentFilter()).isSameAs(written.contentFilter());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ENTITY (zone/{clientid})", "AROUND (van/{username}, 500)"})
+    void shouldRefuseAPlaceholderInAGeofence(String geofence) {
+        String yaml = "subscriptions: {near: {geofence: '" + geofence + "'}}";
+
+        assertThatThrownBy(() -> RuleSet.parse(yaml, DescriptorLimits.DEFAULT))
+                .hasMessageContaining("subscriptions.near.geofence: has a placeholder");
+    }
+
     @Test
     void shouldRefuseAClientWithoutAValueForAPlaceholder() {
         assertThatThrownBy(() -> near("zone/{username}").subscriptionFor("near", "c", ""))
