@@ -68,6 +68,13 @@ final class Authenticator {
         return quotas.of(client.user(), access.rateLimit(client.admission().orElseThrow()));
     }
 
+    /** Gives a client its current ACL, even if its connection has closed and is no longer watched. */
+    void updateAcl(Client client) {
+        Admission admission = client.admission().orElseThrow();
+        client.currentAcl()
+                .updateAndGet(earlier -> access.reauthorize(admission).orElse(Acl.NONE));
+    }
+
     /** Delays a user whose closed connections have exceeded its rate limit, or refuses it if the delay is too long. */
     private CompletableFuture<AuthenticationResult> awaitQuota(AuthenticationResult result) {
         RateQuotas.Quota quota = result instanceof Admitted admitted

@@ -116,15 +116,7 @@ public final class Connections implements AutoCloseable {
         health.watchThread("the pool that parses subscriptions", parsers);
         this.splitters = splitterPool(config);
         this.derived = new DerivedPublications(
-                splitters,
-                publishing.backpressure(),
-                client -> authenticator
-                        .map(present -> present.rateQuotaOf(client))
-                        .orElse(null),
-                config.names(),
-                devices.problems(),
-                refusals,
-                metrics);
+                splitters, authenticator, config.names(), devices.problems(), refusals, metrics);
     }
 
     /** The pool discards tasks after its shutdown, because backpressure may still give a list its turn then. */

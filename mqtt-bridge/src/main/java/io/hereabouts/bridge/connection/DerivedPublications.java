@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.connection;
 
+import com.google.common.base.Utf8;
 import io.hereabouts.bridge.devices.RuleProblems;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.UserProperties;
@@ -16,10 +17,10 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ final class DerivedPublications {
     /** The estimated memory of a waiting message, in addition to its content. */
     private static final int WAITING_BYTES = 512;
 
-    /** The estimated memory of a user property, in addition to its characters. */
+    /** The estimated memory of a user property, in addition to its text. */
     private static final int PROPERTY_BYTES = 16;
 
     /**
@@ -66,25 +67,21 @@ final class DerivedPublications {
 
     private final SharedBudget memory = new SharedBudget(MAX_BYTES);
     private final Executor pool;
-    private final Backpressure backpressure;
-    private final Function<Client, RateQuotas.@Nullable Quota> rateOf;
+    private final Optional<Authenticator> authenticator;
     private final UserPropertyNames names;
     private final RuleProblems problems;
     private final Refusals refusals;
     private final EdgeMetrics metrics;
 
-    /** @param rateOf returns the rate quota of a client's user, or null if that user has no limit */
     DerivedPublications(
             Executor pool,
-            Backpressure backpressure,
-            Function<Client, RateQuotas.@Nullable Quota> rateOf,
+            Optional<Authenticator> authenticator,
             UserPropertyNames names,
             RuleProblems problems,
             Refusals refusals,
             EdgeMetrics metrics) {
         this.pool = pool;
-        this.backpressure = backpressure;
-        this.rateOf = rateOf;
+        this.authenticator = authenticator;
         this.names = names;
         this.problems = problems;
         this.refusals = refusals;
@@ -92,8 +89,8 @@ final class DerivedPublications {
     }
 
     /**
-     * Starts to derive and write the publications of a message. The caller must not use the quota and the writer until
-     * {@link Progress#sent} has completed.
+     * Starts to derive and write the publications of a message. The caller must not use the quota, the publisher and
+     * the writer until {@link Progress#sent} has completed.
      */
     Progress publish(
             Client client,
@@ -101,8 +98,9 @@ final class DerivedPublications {
             ApplicationMessage message,
             PublishRule.Match rule,
             PublishQuota quota,
+            Backpressure.Publisher publisher,
             Writer writer) {
-        Job job = new Job(client, transport, message, rule, quota, writer);
+        Job job = new Job(client, transport, message, rule, quota, publisher, writer);
         if (job.reserveMemory(WAITING_BYTES + message.payload().remaining() + job.propertyBytes)) {
             job.runOn(
                     rule.splits() || message.payload().remaining() > MAX_INLINE_BYTES ? pool : Runnable::run,
@@ -113,10 +111,14 @@ final class DerivedPublications {
 
     /** Charges bytes that the edge adds to a message to the rate limit, so that the user's next PUBLISH waits. */
     void chargeRate(Client client, int bytes) {
-        RateQuotas.Quota rate = rateOf.apply(client);
+        RateQuotas.Quota rate = rateOf(client);
         if (rate != null) {
             rate.delayConnectsUntil(rate.reserve(bytes));
         }
+    }
+
+    private RateQuotas.@Nullable Quota rateOf(Client client) {
+        return authenticator.map(present -> present.rateQuotaOf(client)).orElse(null);
     }
 
     /** The work on one message. Its steps run one after the other, on changing threads. */
@@ -139,6 +141,7 @@ final class DerivedPublications {
         /** The index of the last publication that has been charged to the rate limit. */
         private int charged = -1;
 
+        private boolean hadRateLimit;
         private long reservedBytes;
 
         Job(
@@ -147,6 +150,7 @@ final class DerivedPublications {
                 ApplicationMessage original,
                 PublishRule.Match rule,
                 PublishQuota quota,
+                Backpressure.Publisher publisher,
                 Writer writer) {
             this.client = client;
             this.transport = transport;
@@ -156,11 +160,10 @@ final class DerivedPublications {
             this.writer = writer;
             this.qos = Math.min(1, original.qos());
             this.propertyBytes = original.properties().all().stream()
-                    .mapToInt(one -> PROPERTY_BYTES
-                            + one.getName().length()
-                            + one.getValue().length())
+                    .mapToInt(one ->
+                            PROPERTY_BYTES + Utf8.encodedLength(one.getName()) + Utf8.encodedLength(one.getValue()))
                     .sum();
-            this.publisher = backpressure.open(client.chargedUser());
+            this.publisher = publisher;
         }
 
         void runOn(Executor executor, Runnable step) {
@@ -218,6 +221,10 @@ final class DerivedPublications {
                     publisher.awaitTurn(bytesOf(publication), () -> runOn(pool, this::write));
                     return;
                 }
+                if (hadRateLimit) {
+                    // A rate limit can delay a list by hours, in which the client may leave and lose its grants.
+                    authenticator.orElseThrow().updateAcl(client);
+                }
                 try {
                     writes.add(writer.write(toMessage(publication), publication.metadata()));
                 } catch (RefusedException e) {
@@ -243,11 +250,12 @@ final class DerivedPublications {
 
         /** Charges the next publication to the rate limit, once. Returns the nanoseconds that it has to wait. */
         private long chargeRate(Derived publication) {
-            RateQuotas.Quota rate = charged == next ? null : rateOf.apply(client);
+            RateQuotas.Quota rate = charged == next ? null : rateOf(client);
             charged = next;
             if (rate == null) {
                 return 0;
             }
+            hadRateLimit = true;
             long due = rate.reserve(bytesOf(publication));
             rate.delayConnectsUntil(due);
             return rate.nanosUntil(due);
@@ -292,7 +300,7 @@ final class DerivedPublications {
         }
 
         private void finish() {
-            publisher.close();
+            publisher.release();
             memory.add(client.chargedUser(), -reservedBytes);
             reservedBytes = 0;
             publications = List.of();

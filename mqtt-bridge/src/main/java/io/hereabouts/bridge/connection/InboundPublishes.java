@@ -52,6 +52,10 @@ final class InboundPublishes implements PublishIntake {
     private final Refusals refusals;
     private final Transport transport;
     private final Backpressure.Publisher publisher;
+
+    /** The handle for what the edge adds to a message: derived publications and the areas of entities. */
+    private final Backpressure.Publisher additions;
+
     private final DerivedPublications derived;
     private final EntityAreas areas;
 
@@ -60,6 +64,9 @@ final class InboundPublishes implements PublishIntake {
 
     /** The permit of the last replayed publication, for which the next PUBLISH must wait. */
     private CompletableFuture<Void> replayPermit = DONE;
+
+    /** Whether a lookup has timed out since the connection closed. More would let the next connection overtake it. */
+    private boolean skipsLookups;
 
     InboundPublishes(
             Client client,
@@ -76,6 +83,7 @@ final class InboundPublishes implements PublishIntake {
         this.client = client;
         this.transport = transport;
         this.publisher = publisher;
+        this.additions = publishing.backpressure().open(client.chargedUser());
         this.reader = reader;
         this.publishing = publishing;
         this.received = received;
@@ -132,6 +140,7 @@ final class InboundPublishes implements PublishIntake {
                                     message,
                                     rule,
                                     quota,
+                                    additions,
                                     (one, read) -> publishDerived(one, read, rule))
                             .after(own.stored());
         } catch (RefusedException | RuntimeException | LinkageError e) {
@@ -179,25 +188,30 @@ final class InboundPublishes implements PublishIntake {
             Geofence.OfEntity geofence, int packetId, Authorized authorized, boolean locatesClient, Write write)
             throws RefusedException {
         reader.checkMayAddress(client, geofence);
+        if (skipsLookups) {
+            throw new RefusedException(Reason.NOT_ACTIVE, "geofence: no resolver has answered in time");
+        }
         int qos = authorized.message().qos();
-        Backpressure.Publisher turn = publishing.backpressure().open(client.chargedUser());
         CompletableFuture<Progress> later = areas.of(geofence, client.id(), client.chargedUser())
-                .thenComposeAsync(area -> encodeAndAwaitTurn(area, authorized.message(), turn), transport.eventLoop())
+                .thenComposeAsync(area -> encodeAndAwaitTurn(area, authorized.message()), transport.eventLoop())
                 .handleAsync(
                         (area, failure) -> {
+                            RefusedException refusal = failure == null ? null : toRefusal(failure);
+                            skipsLookups =
+                                    !transport.isOpen() && refusal != null && refusal.reason() == Reason.NOT_ACTIVE;
                             try {
                                 if (qos == 2 && !transport.isOpen()) {
                                     return new Progress(DONE, closed());
                                 }
                                 return new Progress(
                                         DONE,
-                                        failure == null
+                                        refusal == null
                                                 ? place(authorized, locatesClient, area, write)
-                                                : refuse(packetId, qos, toRefusal(failure)));
+                                                : refuse(packetId, qos, refusal));
                             } catch (RefusedException | RuntimeException e) {
                                 return new Progress(DONE, refuse(packetId, qos, toRefusal(e)));
                             } finally {
-                                turn.close();
+                                additions.release();
                             }
                         },
                         transport.eventLoop());
@@ -205,22 +219,20 @@ final class InboundPublishes implements PublishIntake {
     }
 
     /** Applies backpressure to the size of the record, which can be a thousand times that of the PUBLISH. */
-    private CompletableFuture<String> encodeAndAwaitTurn(
-            Polygons area, ApplicationMessage message, Backpressure.Publisher turn) {
+    private CompletableFuture<String> encodeAndAwaitTurn(Polygons area, ApplicationMessage message) {
         String text;
         try {
-            text = MessageFences.write(area);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(
-                    new RefusedException(Reason.GEOFENCE, reader.names().geofence() + ": " + e.getMessage()));
+            text = quota.encodeArea(area);
+        } catch (RefusedException e) {
+            return CompletableFuture.failedFuture(e);
         }
         derived.chargeRate(client, text.length());
         long bytes = (long) text.length() + message.payload().remaining();
         CompletableFuture<String> ready = new CompletableFuture<>();
-        if (turn.tryAcquire(bytes)) {
+        if (additions.tryAcquire(bytes)) {
             ready.complete(text);
         } else {
-            turn.awaitTurn(bytes, () -> ready.complete(text));
+            additions.awaitTurn(bytes, () -> ready.complete(text));
         }
         return ready;
     }

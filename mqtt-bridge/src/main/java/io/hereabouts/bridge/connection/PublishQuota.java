@@ -5,6 +5,7 @@ import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 
 /**
@@ -41,8 +42,22 @@ final class PublishQuota {
      * @throws RefusedException if the geofence is invalid, or if the client has exceeded its quota
      */
     void parseGeofence(String geofence) throws RefusedException {
+        chargeGeofence(geofence.length(), () -> MessageFences.read(geofence));
+    }
+
+    /**
+     * Encodes the area of an {@code ENTITY} geofence for a record, and charges the CPU time to the client. The size of
+     * the area earns no time, because the client has not sent it.
+     *
+     * @throws RefusedException if the area is too complex, or if the client has exceeded its quota
+     */
+    String encodeArea(Polygons area) throws RefusedException {
+        return chargeGeofence(0, () -> MessageFences.write(area));
+    }
+
+    private <T> T chargeGeofence(int characters, Step<T> step) throws RefusedException {
         try {
-            charge(1, geofence.length(), () -> MessageFences.read(geofence));
+            return charge(1, characters, step);
         } catch (IllegalArgumentException e) {
             throw new RefusedException(Reason.GEOFENCE, property + ": " + e.getMessage());
         }

@@ -7,6 +7,8 @@ import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.UserProperties;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -37,6 +39,20 @@ class PublishQuotaTest {
         for (int i = 0; i < 1_000; i++) {
             applyRule(ordinary, Duration.ofMillis(10));
         }
+    }
+
+    @Test
+    void shouldChargeTheEncodingOfAnArea() throws Exception {
+        var slowClock =
+                new CpuQuotas(() -> cpuNanos.addAndGet(Duration.ofSeconds(3).toNanos()), () -> 0);
+        var quota = new PublishQuota(slowClock.open("office", "user"), UserPropertyNames.DEFAULT);
+        var area = new Polygons(GeometryCodec.readWkt("POLYGON ((2 48, 3 48, 3 49, 2 48))"));
+        quota.encodeArea(area);
+        quota.encodeArea(area);
+
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> quota.encodeArea(area))
+                .withMessageContaining("too much CPU time");
     }
 
     private PublishQuota open(String client) {

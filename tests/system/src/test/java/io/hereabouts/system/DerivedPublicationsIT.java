@@ -4,6 +4,7 @@ import static io.hereabouts.system.FieldStack.QOS_1;
 import static io.hereabouts.system.FieldStack.awaitPayloads;
 import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -21,6 +22,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,7 @@ class DerivedPublicationsIT {
                 "topics.partitions", "2",
                 "mqtt.port", "0",
                 "security.file", security.toString(),
+                "security.reload", "50ms",
                 "rules.file",
                         Files.writeString(directory.resolve("rules.yaml"), RULES)
                                 .toString());
@@ -133,8 +136,7 @@ class DerivedPublicationsIT {
                 .containsExactly("bike/1", "POINT (13.4 52.5)", "2023-11-14T22:13:20Z", "t1");
         awaitPayloads(originals, buffer);
         assertThat(propertyValues(originals.received().element(), "entity")).isEmpty();
-        assertThat(metrics.get("hereabouts.edge.devices.skipped").counter().count())
-                .isEqualTo(2);
+        assertThat(skipped()).isEqualTo(2);
     }
 
     @Test
@@ -240,6 +242,35 @@ class DerivedPublicationsIT {
         slow.publish("feed", QOS_1, feedOf(450));
 
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void shouldPublishNoFurtherItemsOfAUserWhoHasBeenRemoved() throws Exception {
+        MqttTestClient slow = started.add(MqttTestClient.builder(stack.mqttPort(), "slow")
+                .credentials("slow", "secret")
+                .build()
+                .connect());
+        slow.publish("feed", MqttQos.AT_MOST_ONCE, feedOf(10_000));
+        slow.disconnect();
+        await().until(() -> publicationsInKafka() > 1);
+
+        Files.move(
+                Files.writeString(directory.resolve("next.yaml"), "roles: {}"),
+                directory.resolve("security.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
+
+        await().until(() -> skipped() > 0 && publicationsInKafka() + skipped() == 10_001);
+    }
+
+    @Test
+    void shouldCountTheCopiedUserPropertiesInBytes() {
+        client().publish("feed", QOS_1, feedOf(200), "note", "€".repeat(20_000));
+
+        assertThat(publicationsInKafka()).isCloseTo((8 << 20) / 60_000, within(3));
+    }
+
+    private double skipped() {
+        return metrics.get("hereabouts.edge.devices.skipped").counter().count();
     }
 
     private MqttTestClient client() {

@@ -6,6 +6,7 @@ import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests publish rules on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
@@ -193,6 +195,28 @@ class DeviceRulesIT {
         publish("van/2", "{}", "-i", "gateway", "-c");
 
         assertThat(locationsInKafka("van/2")).containsOnlyNulls();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"van/1, true", "status, false"})
+    void shouldGiveThePositionOfAnEntityOnlyToAWillAboutThatEntity(String topic, boolean isLocated) throws Exception {
+        MqttTestClient office = subscriber(topic);
+        MqttTestClient van = clients.add(MqttTestClient.create(stack.mqttPort(), "van"));
+        van.blocking()
+                .connectWith()
+                .willPublish(MqttPackets.message(topic, QOS_1, "gone"))
+                .send();
+        van.publish("raw/1", QOS_1, BERLIN);
+
+        van.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+
+        awaitPayloads(office, "gone");
+        assertThat(locationsInKafka(topic))
+                .singleElement()
+                .isEqualTo(isLocated ? new LonLat(13.4, 52.5, 0f, false, 1_700_000_002_000L) : null);
     }
 
     @Test

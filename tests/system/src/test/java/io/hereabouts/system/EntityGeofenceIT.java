@@ -24,10 +24,12 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.world.ChangeSet;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -144,6 +146,51 @@ class EntityGeofenceIT {
         publisher.disconnect();
 
         assertReceived(inside, List.of("end"));
+    }
+
+    @Test
+    void shouldNotLetTheNextConnectionOvertakeMessagesThatWaitForAResolver() throws Exception {
+        List<String> inside = subscribeAt(PARIS);
+        Edge north = stack.startEdge("north", config -> config.set("edge.publish-timeout", "2s"));
+        stack.resolver.close();
+
+        try (RawMqtt first = RawMqtt.withSession(north.port(), "office")) {
+            for (int i = 0; i < 10; i++) {
+                first.send(0x30, message(RawMqtt.userProperties(1, "geofence", "ENTITY (depot)"), "unresolved"));
+            }
+            first.send(0x30, message(new byte[0], "old"));
+            first.send(0xE0, new byte[0]);
+        }
+        clients.add(MqttTestClient.connected(north.port(), "office")).publish(TOPIC, MqttQos.AT_MOST_ONCE, "end");
+
+        assertReceived(inside, List.of("old", "end"));
+    }
+
+    /** Returns a PUBLISH of QoS 0 without its fixed header. */
+    private static byte[] message(byte[] properties, String payload) {
+        String header = "\0" + (char) TOPIC.length() + TOPIC + (char) properties.length;
+        return (header + new String(properties, UTF_8) + payload).getBytes(UTF_8);
+    }
+
+    @Test
+    void shouldChargeTheAreaToTheRateLimit() throws Exception {
+        put("county", GeometryCodec.readWkt(PARIS).buffer(1, 1_000));
+        Path file = Files.writeString(
+                directory.resolve("security.yaml"),
+                """
+                anonymous: {roles: [office]}
+                roles: {office: {publish: [{topics: ["#"]}], permissions: [read-world], bytes-per-second: 80000}}
+                """);
+        Edge north = stack.startEdge("north", config -> config.set("security.file", file));
+        MqttTestClient office = clients.add(MqttTestClient.connected(north.port(), "office"));
+        office.publish(TOPIC, QOS_1, "", "geofence", "ENTITY (county)");
+        long begin = System.nanoTime();
+
+        for (int i = 0; i < 4; i++) {
+            office.publish(TOPIC, QOS_1, "", "geofence", "ENTITY (county)");
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.hereabouts.system;
 
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.resolver.Resolver;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 final class TwoEdges extends Cluster {
 
     final InMemoryWorld world;
+    final Resolver resolver;
     final Edge east;
     final Edge west;
 
@@ -19,7 +21,7 @@ final class TwoEdges extends Cluster {
         super(directory);
         try {
             world = newWorld(CITY);
-            startResolver(world);
+            resolver = startResolver(world);
             startRouter();
             east = startEdge("east");
             west = startEdge("west");

@@ -58,6 +58,9 @@ public final class Acl {
         }
     }
 
+    /** The ACL that allows nothing. */
+    public static final Acl NONE = new Acl(List.of(), List.of(), Optional.empty(), /* relays= */ false);
+
     private final List<Publish> publishing;
     private final List<Subscribe> subscribing;
     private final Optional<Location> pinned;
