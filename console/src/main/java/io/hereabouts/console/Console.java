@@ -16,7 +16,6 @@ import io.hereabouts.console.rules.RulesApi;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.OverviewApi;
 import io.hereabouts.console.state.StateApi;
-import io.hereabouts.console.state.Visibilities;
 import io.hereabouts.console.tiles.BackgroundApi;
 import io.hereabouts.console.tiles.TilesApi;
 import io.hereabouts.console.upload.UploadsApi;
@@ -64,8 +63,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             Logins logins = new Logins(config, authenticator(metrics));
             Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
-            Visibilities visibilities = started.add(new Visibilities(config));
-            this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, visibilities, metrics));
+            this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
             this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
                 OriginPolicy origins = new OriginPolicy(config);
@@ -89,9 +87,9 @@ public final class Console implements AutoCloseable, HealthCheck {
                         .addTo(routes);
                 new LiveApi(config, live, logins, indexed).addTo(routes);
                 new StateApi(state, world, positions, config.descriptors()).addTo(routes);
-                new OgcApi(origins, indexed, state, visibilities).addTo(routes);
+                new OgcApi(origins, indexed, state).addTo(routes);
                 new OverviewApi(state).addTo(routes);
-                new HistoryApi(history, visibilities, state, world, config.descriptors()).addTo(routes);
+                new HistoryApi(history, state, world, config.descriptors()).addTo(routes);
 
                 started.add(new OperationsApi(config, world, positions)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);

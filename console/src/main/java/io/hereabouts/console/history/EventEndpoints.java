@@ -67,7 +67,7 @@ final class EventEndpoints {
                 parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
-        answer.warnIfEmpty(() -> unknownRule(history, "collection", visits.collection()));
+        answer.warnIfEmpty(() -> unknownRule(request, history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
@@ -77,9 +77,10 @@ final class EventEndpoints {
     }
 
     /** Compares a name with the recorded events, because the caller may not be allowed to read the rules. */
-    private static Optional<String> unknownRule(HistoryQueries history, String parameter, @Nullable String name)
-            throws HistoryException {
-        if (name == null) {
+    private static Optional<String> unknownRule(
+            Request request, HistoryQueries history, String parameter, @Nullable String name) throws HistoryException {
+        // The names would show a limited reader which rules have events about other entities.
+        if (name == null || !request.caller().history().isAll()) {
             return Optional.empty();
         }
         List<String> known = history.rulesWithEvents();
@@ -123,7 +124,7 @@ final class EventEndpoints {
             expected = parameters.range();
             state.missingEvents().ifPresent(answer::warn);
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
-            answer.warnIfEmpty(() -> unknownRule(history, "rule", events.rule()));
+            answer.warnIfEmpty(() -> unknownRule(request, history, "rule", events.rule()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
             Page<ListedEvent> page =

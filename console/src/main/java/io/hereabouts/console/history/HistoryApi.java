@@ -3,7 +3,6 @@ package io.hereabouts.console.history;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.state.LatestState;
-import io.hereabouts.console.state.Visibilities;
 import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
@@ -35,7 +34,6 @@ public final class HistoryApi {
     }
 
     private final HistoryQueries history;
-    private final Visibilities visibilities;
     private final MessageEndpoints messages;
     private final EventEndpoints events;
 
@@ -48,14 +46,8 @@ public final class HistoryApi {
     /** Limits the costly requests among {@link #queries}, so that the track of one entity need not wait for them. */
     private final Shares scans = new Shares("downloads, spatial and filtered queries of the history", 2, WAIT);
 
-    public HistoryApi(
-            HistoryQueries history,
-            Visibilities visibilities,
-            LatestState state,
-            WorldModel world,
-            DescriptorLimits limits) {
+    public HistoryApi(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
         this.history = history;
-        this.visibilities = visibilities;
         this.messages = new MessageEndpoints(state, world, limits);
         this.events = new EventEndpoints(state, world);
     }
@@ -75,8 +67,7 @@ public final class HistoryApi {
             var parameters =
                     new HistoryParameters(request.parameters(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
             var answer = new HistoryAnswer(request, listing, parameters);
-            HistoryQueries visible =
-                    history.limitedTo(visibilities.of(request.caller().history()));
+            HistoryQueries visible = history.limitedTo(request.caller().history());
             Routes.Endpoint query = permitted -> {
                 handler.answer(permitted, visible, parameters, answer);
                 return null;

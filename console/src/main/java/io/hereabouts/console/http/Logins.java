@@ -158,10 +158,14 @@ public final class Logins {
 
     /**
      * Returns the login cookie, or an empty string. The cookie does not count for a page of another origin. Browsers
-     * send it in spite of {@code SameSite} if that page is on another port or subdomain.
+     * send it in spite of {@code SameSite} if that page is on another port or subdomain. Nor does the cookie count
+     * beside a token, because a proxy for single sign-on must decide who the user is.
      */
     private static String cookie(Context http) {
-        return OriginPolicy.isCrossOrigin(http) ? "" : Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
+        boolean hasToken = Objects.toString(http.header("Authorization"), "").matches("(?is)bearer .*");
+        return hasToken || OriginPolicy.isCrossOrigin(http)
+                ? ""
+                : Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
     }
 
     /**

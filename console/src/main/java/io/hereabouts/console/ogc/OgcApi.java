@@ -9,11 +9,10 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.ogc.Documents.Document;
 import io.hereabouts.console.state.LatestState;
-import io.hereabouts.console.state.Visibilities;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.edgeapi.security.Permission;
-import io.hereabouts.rules.Visibility;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.world.WorldUnavailableException;
@@ -43,10 +42,9 @@ public final class OgcApi {
 
     private final OriginPolicy origins;
     private final IndexedWorld world;
-    private final Visibilities visibilities;
 
     /** The collection {@code state} for each kind of reader. A collection remembers the fields of its entities. */
-    private final LoadingCache<Visibility, StateCollection> states;
+    private final LoadingCache<EntityScope, StateCollection> states;
 
     private final ApiDefinition definition = new ApiDefinition(OgcApi.class);
 
@@ -56,13 +54,12 @@ public final class OgcApi {
      */
     private final Shares readers = new Shares("requests to " + ROOT, 4, Duration.ofSeconds(30));
 
-    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state, Visibilities visibilities) {
+    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state) {
         this.origins = origins;
         this.world = world;
-        this.visibilities = visibilities;
         this.states = Caffeine.newBuilder()
                 .maximumSize(MAX_STATE_COLLECTIONS)
-                .build(visibility -> new StateCollection(state.states(visibility)));
+                .build(scope -> new StateCollection(state.states(scope)));
     }
 
     public void addTo(Routes routes) {
@@ -116,7 +113,7 @@ public final class OgcApi {
     }
 
     private StateCollection state(Caller caller) {
-        return states.get(visibilities.of(caller.state()));
+        return states.get(caller.state());
     }
 
     private SortedMap<String, FeatureCollection> categories() throws WorldUnavailableException {

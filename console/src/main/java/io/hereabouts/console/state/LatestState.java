@@ -7,9 +7,9 @@ import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -70,22 +70,15 @@ public final class LatestState implements AutoCloseable {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
-    private final Visibilities visibilities;
     private final StateTable table = new StateTable(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     private final WorldJoin join;
     private final Started started = new Started();
     private final StateFollower follower;
     private final TrackerLag trackers;
 
-    private LatestState(
-            KafkaConnection kafka,
-            TopicCatalogue topics,
-            WorldModel world,
-            Visibilities visibilities,
-            MeterRegistry metrics) {
+    private LatestState(KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
         this.kafka = kafka;
         this.topics = topics;
-        this.visibilities = visibilities;
         this.join = new WorldJoin(world, table);
         try {
             this.follower = started.add(new StateFollower(
@@ -114,12 +107,8 @@ public final class LatestState implements AutoCloseable {
      * @param world the world model, which the caller must close after the returned object
      */
     public static LatestState follow(
-            KafkaConnection kafka,
-            TopicCatalogue topics,
-            WorldModel world,
-            Visibilities visibilities,
-            MeterRegistry metrics) {
-        LatestState state = new LatestState(kafka, topics, world, visibilities, metrics);
+            KafkaConnection kafka, TopicCatalogue topics, WorldModel world, MeterRegistry metrics) {
+        LatestState state = new LatestState(kafka, topics, world, metrics);
         state.follower.start();
         return state;
     }
@@ -192,7 +181,7 @@ public final class LatestState implements AutoCloseable {
     }
 
     private VisibleStates rows(Caller caller) {
-        return table.visibleIn(visibilities.of(caller.state()));
+        return table.visibleIn(caller.state());
     }
 
     /**
@@ -300,8 +289,8 @@ public final class LatestState implements AutoCloseable {
     }
 
     /** Returns a view of the state that reflects later changes. Reading its entities waits like a query. */
-    public EntityStates states(Visibility visibility) {
-        VisibleStates rows = table.visibleIn(visibility);
+    public EntityStates states(EntityScope scope) {
+        VisibleStates rows = table.visibleIn(scope);
         return new EntityStates() {
             @Override
             public int size() {
@@ -388,10 +377,10 @@ public final class LatestState implements AutoCloseable {
     }
 
     /**
-     * Returns the reason if the reader of the state or of the rules has failed permanently.
+     * Returns the reason if the reader of the state has failed permanently, so that the state is never updated again.
      */
     public Optional<String> dead() {
-        return follower.dead().or(visibilities::dead);
+        return follower.dead();
     }
 
     /** Returns a message if the thread that reads the latest state is stuck. */

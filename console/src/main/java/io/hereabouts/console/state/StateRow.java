@@ -2,12 +2,12 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.CoordinateXY;
@@ -112,19 +112,17 @@ final class StateRow {
         this.serial = state.serial;
     }
 
-    /** Returns the row without the geofences and the alarms that a reader may not see. */
-    StateRow limitedTo(Visibility visibility) {
+    /** Returns the row without the visits and the alarms at some geofences. */
+    StateRow withoutGeofences(Predicate<String> isHidden) {
         if (geofences.isEmpty() && alarms.isEmpty()) {
             return this;
         }
         return new StateRow(
                 this,
                 physical,
-                geofences.stream()
-                        .filter(each -> visibility.shows(each.collection, each.geofence))
-                        .toList(),
+                geofences.stream().filter(each -> !isHidden.test(each.geofence)).toList(),
                 alarms.stream()
-                        .filter(each -> visibility.shows(each.rule, each.geofence))
+                        .filter(each -> each.geofence == null || !isHidden.test(each.geofence))
                         .toList());
     }
 

@@ -1,9 +1,9 @@
 package io.hereabouts.console.state;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
@@ -218,8 +218,8 @@ public final class StateTable implements StateFollower.Table {
         }
     }
 
-    VisibleStates visibleIn(Visibility visibility) {
-        return new VisibleStates(this, visibility);
+    VisibleStates visibleIn(EntityScope scope) {
+        return new VisibleStates(this, scope);
     }
 
     /** Returns the last fix of an entity, unless that fix is replayed or dated before {@code oldest}. */

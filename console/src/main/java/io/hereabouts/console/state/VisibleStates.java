@@ -4,8 +4,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.Visibility;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -30,11 +30,11 @@ final class VisibleStates implements EntityStates {
     record Totals(int silent, int alarmed) {}
 
     private final StateTable table;
-    private final Visibility visibility;
+    private final EntityScope scope;
 
-    VisibleStates(StateTable table, Visibility visibility) {
+    VisibleStates(StateTable table, EntityScope scope) {
         this.table = table;
-        this.visibility = visibility;
+        this.scope = scope;
     }
 
     Optional<StateRow> get(String id) {
@@ -43,9 +43,9 @@ final class VisibleStates implements EntityStates {
 
     /** Returns the rows from an id on, sorted by id. No time is spent on the rows that are not visible. */
     Iterable<StateRow> rowsFrom(String id) {
-        return visibility.isAll()
+        return scope.isAll()
                 ? table.byId().tailMap(id, true).values()
-                : Iterables.concat(Iterables.transform(visibility.entities().patterns(), each -> rowsOf(each, id)));
+                : Iterables.concat(Iterables.transform(scope.patterns(), each -> rowsOf(each, id)));
     }
 
     private Iterable<StateRow> rowsOf(EntityPattern pattern, String from) {
@@ -67,11 +67,11 @@ final class VisibleStates implements EntityStates {
 
     @Override
     public int size() {
-        return visibility.isAll() ? table.byId().size() : Iterables.size(rowsFrom(""));
+        return scope.isAll() ? table.byId().size() : Iterables.size(rowsFrom(""));
     }
 
     Totals totals() {
-        if (visibility.isAll()) {
+        if (scope.isAll()) {
             return new Totals(table.silent(), table.alarmed());
         }
         int silent = 0;
@@ -109,7 +109,7 @@ final class VisibleStates implements EntityStates {
 
     /** Returns an index that has at least the visible rows. */
     private PlaceIndex byPlace() {
-        if (visibility.isAll()) {
+        if (scope.isAll()) {
             return table.byPlace();
         }
         List<StateRow> rows =
@@ -118,10 +118,16 @@ final class VisibleStates implements EntityStates {
     }
 
     private boolean isVisible(StateRow row) {
-        return visibility.entities().contains(row.id());
+        return scope.contains(row.id());
     }
 
     private StateRow redact(StateRow row) {
-        return visibility.isAll() ? row : row.limitedTo(visibility);
+        return scope.isAll() ? row : row.withoutGeofences(this::isHiddenGeofence);
+    }
+
+    /** Returns whether a geofence is a vehicle that the reader may not see. An encounter reveals where it is. */
+    private boolean isHiddenGeofence(String id) {
+        StateRow geofence = table.byId().get(id);
+        return geofence != null && geofence.hasFix() && !isVisible(geofence);
     }
 }

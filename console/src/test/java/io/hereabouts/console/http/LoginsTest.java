@@ -108,6 +108,16 @@ class LoginsTest {
     }
 
     @Test
+    void shouldIgnoreTheCookieBesideAToken() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(endpoint)
+                .headers("Cookie", logIn("ann", ""), "Authorization", "Bearer expired")
+                .build();
+
+        assertThat(client.send(request, HttpResponse.BodyHandlers.ofString()).body())
+                .contains("\"user\":null");
+    }
+
+    @Test
     void shouldSetNoCookieForAWrongPassword() throws Exception {
         HttpResponse<String> refused = post("ann", "guess", "");
 

@@ -10,8 +10,8 @@ import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateAlarm;
@@ -51,7 +51,7 @@ class OverviewTest {
         assertThat(ids(first.path("list"))).containsExactly("bus/2", "bus/9");
         Paging rest = new Paging(Paging.Cursor.parse(first.path("next").asText()), 4);
         JsonNode last = new Overview(null, StatusFilter.ANY, EARTH, rest, true)
-                .answer(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+                .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
         assertThat(ids(last.path("list"))).containsExactly("bus/10", "bus/100", "van/1", "air/1");
         assertThat(last.required("next").textValue()).isNull();
     }
@@ -88,7 +88,7 @@ class OverviewTest {
 
         JsonNode all = overview("", false, EARTH, 0, true);
         JsonNode alarmed = new Overview(null, new StatusFilter(false, true), EARTH, Paging.first(9), true)
-                .answer(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+                .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
 
         assertThat(all.path("alarmed").asInt()).isOne();
         assertThat(all.at("/markers/0/properties/count").asInt()).isEqualTo(Markers.MAX + 1);
@@ -188,7 +188,7 @@ class OverviewTest {
                 Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of(), List.of())));
 
         JsonNode overview = new Overview(null, StatusFilter.ANY, EARTH, Paging.first(200), true)
-                .answer(large.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+                .answer(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
 
         assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(5 << 20);
         assertThat(overview.path("markers").size()).isEqualTo(101);
@@ -204,10 +204,10 @@ class OverviewTest {
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(15, "too long");
 
         assertThatThrownBy(() -> new Overview(text -> false, StatusFilter.ANY, EARTH, Paging.first(1), true)
-                        .answer(table.visibleIn(Visibility.ALL), budget))
+                        .answer(table.visibleIn(EntityScope.ALL), budget))
                 .hasMessage("too long");
         assertThat(new Overview(null, StatusFilter.ANY, EARTH, Paging.first(1), true)
-                        .answer(table.visibleIn(Visibility.ALL), budget)
+                        .answer(table.visibleIn(EntityScope.ALL), budget)
                         .path("matches")
                         .asInt())
                 .isEqualTo(10);
@@ -220,7 +220,7 @@ class OverviewTest {
                         viewport,
                         Paging.first(limit),
                         hasNames)
-                .answer(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+                .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
     }
 
     private static List<String> ids(JsonNode features) {

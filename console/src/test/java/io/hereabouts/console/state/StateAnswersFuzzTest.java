@@ -18,7 +18,7 @@ import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.ogc.OgcAnswers;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.rules.Visibility;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
@@ -120,17 +120,17 @@ class StateAnswersFuzzTest {
     }
 
     private static List<JsonNode> answers(StateTable table) throws Exception {
-        List<JsonNode> answers = new ArrayList<>(OgcAnswers.about(table.visibleIn(Visibility.ALL), "van/0"));
+        List<JsonNode> answers = new ArrayList<>(OgcAnswers.about(table.visibleIn(EntityScope.ALL), "van/0"));
         Selection filtered = new Selection(
                 List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, new Selection.Filter(FILTER, true));
         for (Selection selection : List.of(Selection.ALL, filtered)) {
             ArrayNode features = JsonNodeFactory.instance.arrayNode();
             new StateQuery(selection, null, Page.Cursor.START, QueryParser.MAX_LIMIT)
-                    .run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED, features);
+                    .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
             answers.add(features);
         }
         answers.add(new Overview(null, StatusFilter.ANY, new BoundingBox(0, 0, 9, 9), Paging.first(1_000), true)
-                .answer(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED));
+                .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED));
         return answers;
     }
 }

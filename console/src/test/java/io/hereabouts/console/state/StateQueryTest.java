@@ -20,7 +20,6 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Decimals;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -259,7 +258,7 @@ class StateQueryTest {
         }
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
 
-        Page page = parse("limit=400", null).run(large.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED, features);
+        Page page = parse("limit=400", null).run(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
 
         assertThat(Request.JSON.writeValueAsBytes(features).length).isBetween(4 << 20, 5 << 20);
         assertThat(page.next())
@@ -305,14 +304,14 @@ class StateQueryTest {
         String query = "filter=entity == 'van/39'";
 
         Page first =
-                parse(query, null).run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
+                parse(query, null).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
         StateQuery rest = parse(query + "&after=" + first.next(), null);
-        Page second = rest.run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
+        Page second = rest.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
 
         assertThat(first.matches()).isEmpty();
         assertThat(second.matches()).extracting(Match::id).containsExactly("van/39");
         assertThat(second.next()).isNull();
-        assertThatThrownBy(() -> rest.run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED.limitedTo(0, "late")))
+        assertThatThrownBy(() -> rest.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(0, "late")))
                 .isInstanceOf(TooComplexException.class);
     }
 
@@ -391,7 +390,7 @@ class StateQueryTest {
     private List<String> warnings(String parameter, String value) throws Exception {
         QueryParser parser = new QueryParser(Map.of(parameter, value), READER, world, positions);
         StateQuery query = parser.parse(null, NOW);
-        return parser.warnings(query, query.run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED));
+        return parser.warnings(query, query.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED));
     }
 
     private static List<String> scan(Map<String, Location> oracle, Predicate<Location> test) {
@@ -465,11 +464,11 @@ class StateQueryTest {
     /** Runs a query and returns the matches of all its pages. */
     private List<Match> matches(String query, @Nullable NeighborhoodDescriptor descriptor) throws Exception {
         join.update();
-        Page page = parse(query, descriptor).run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+        Page page = parse(query, descriptor).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
         List<Match> all = new ArrayList<>(page.matches());
         while (page.next() != null) {
             page = parse(query + "&after=" + page.next(), descriptor)
-                    .run(table.visibleIn(Visibility.ALL), WorkBudget.UNLIMITED);
+                    .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
             all.addAll(page.matches());
         }
         return all;

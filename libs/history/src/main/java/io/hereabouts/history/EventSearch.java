@@ -3,7 +3,7 @@ package io.hereabouts.history;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
 import io.hereabouts.model.entity.EntityPattern;
-import io.hereabouts.rules.Visibility;
+import io.hereabouts.model.entity.EntityScope;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the newest events of a selection. It merges several queries that each read an index in the order of the times,
  * because a single query would sort all events of a busy rule or geofence. Not thread-safe.
  */
-record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
+record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
 
     private static final String COLUMNS =
             "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt, late";
@@ -71,11 +71,11 @@ record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
      * is cheaper than a query for each.
      */
     private @Nullable List<String> fewEntities() throws SQLException {
-        if (visibility.isAll() || events.entity() != null) {
+        if (scope.isAll() || events.entity() != null) {
             return null;
         }
         List<String> found = new ArrayList<>();
-        for (EntityPattern pattern : visibility.entities().patterns()) {
+        for (EntityPattern pattern : scope.patterns()) {
             String last = Select.lastIdOf(pattern);
             List<String> next = firstEntity("entity >= ?", pattern.text(), last);
             while (found.addAll(next)) {
@@ -106,7 +106,7 @@ record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
             entities.forEach(entity -> queries.add(select(after).where("entity = ?", entity)));
         } else {
             for (String role : events.entity() == null ? List.of("entity") : List.of("entity", "geofence")) {
-                queries.add(select(after).about(visibility.entities()).whereGiven(role + " = ?", events.entity()));
+                queries.add(select(after).about(scope).whereGiven(role + " = ?", events.entity()));
             }
         }
         // The concatenation keeps SQLite from choosing the index of the rules over that of an entity.
@@ -135,8 +135,7 @@ record EventSearch(Sql sql, Visibility visibility, EventSelection events) {
     }
 
     private Select select(@Nullable Cursor after) {
-        Select query = new Select(COLUMNS, "events")
-                .atVisibleGeofence(visibility, "rule");
+        Select query = new Select(COLUMNS, "events").atVisibleGeofence(scope);
         if (after != null) {
             query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
         }

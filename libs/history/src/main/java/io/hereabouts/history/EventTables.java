@@ -6,6 +6,9 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the table {@code events}, and deletes expired events and visits. Stateless. */
@@ -26,6 +29,15 @@ final class EventTables {
                 ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""",
                 events.stream().filter(event -> event.json() != null).toList(),
                 EventTables::eventRow);
+        // Only an event at a moving geofence has a distance, and the first event of a visit always has one.
+        sql.batch(
+                "INSERT INTO moving_geofences VALUES (?) ON CONFLICT DO NOTHING",
+                events.stream()
+                        .map(Event::details)
+                        .filter(event -> event.distance() != null)
+                        .flatMap(event -> Stream.ofNullable(event.geofence()))
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                List::of);
         VisitTable.apply(sql, events);
         SizeLimit.countEvents(sql, events);
     }

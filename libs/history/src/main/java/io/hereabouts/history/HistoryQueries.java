@@ -3,9 +3,9 @@ package io.hereabouts.history;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.Visibility;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -71,25 +71,29 @@ public final class HistoryQueries {
             @Nullable Integer perRule) {}
 
     private final HistoryDatabase database;
-    private final Visibility visibility;
+    private final EntityScope scope;
 
     /** Creates queries of the whole history. */
     public HistoryQueries(HistoryDatabase database) {
-        this(database, Visibility.ALL);
+        this(database, EntityScope.ALL);
     }
 
-    private HistoryQueries(HistoryDatabase database, Visibility visibility) {
+    private HistoryQueries(HistoryDatabase database, EntityScope scope) {
         this.database = database;
-        this.visibility = visibility;
+        this.scope = scope;
     }
 
-    /** Returns queries of the same database that answer as if only the visible rows had been recorded. */
-    public HistoryQueries limitedTo(Visibility visible) {
-        return new HistoryQueries(database, visible);
+    /**
+     * Returns queries of the same database that answer as if only some entities had been recorded. They also leave out
+     * the events and visits at the moving geofence of any other entity, because these reveal where that entity was.
+     * {@link #rulesWithEvents} is not limited.
+     */
+    public HistoryQueries limitedTo(EntityScope readable) {
+        return new HistoryQueries(database, readable);
     }
 
     private Select messages(String columns, Segment segment) {
-        return new Select(columns, segment.table()).about(visibility.entities());
+        return new Select(columns, segment.table()).about(scope);
     }
 
     /** Returns the fixes of an entity, the oldest first. A page also ends at about 4 MiB of payloads. */
@@ -161,7 +165,7 @@ public final class HistoryQueries {
             throws HistoryException {
         return database.read(sql -> {
             NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
-            new MessageSelection(range, null, area, null).scan(sql, visibility.entities(), "entity", row -> {
+            new MessageSelection(range, null, area, null).scan(sql, scope, "entity", row -> {
                 String entity = row.getString(5);
                 if (after == null || entity.compareTo(after) > 0) {
                     found.computeIfAbsent(entity, id -> new LongSummaryStatistics())
@@ -189,18 +193,14 @@ public final class HistoryQueries {
     public Series series(MessageSelection messages, Measure measure, Steps steps) throws HistoryException {
         return database.read(sql -> {
             SeriesBuilder series = new SeriesBuilder(measure, steps);
-            messages.scan(
-                    sql,
-                    visibility.entities(),
-                    "entity, topic, " + bounded("payload") + ", " + bounded("raw_payload"),
-                    row -> {
-                        byte[] raw = row.getBytes(8);
-                        String json = raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
-                        if (json != null) {
-                            series.add(sql.time(row, 1), row.getString(5), row.getString(6), json);
-                        }
-                        return true;
-                    });
+            messages.scan(sql, scope, "entity, topic, " + bounded("payload") + ", " + bounded("raw_payload"), row -> {
+                byte[] raw = row.getBytes(8);
+                String json = raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
+                if (json != null) {
+                    series.add(sql.time(row, 1), row.getString(5), row.getString(6), json);
+                }
+                return true;
+            });
             return series.build();
         });
     }
@@ -209,8 +209,8 @@ public final class HistoryQueries {
     public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
         Instant from = visits.range().from();
         Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")
-                .about(visibility.entities())
-                .atVisibleGeofence(visibility, "collection")
+                .about(scope)
+                .atVisibleGeofence(scope)
                 .whereGiven("entity = ?", visits.entity())
                 .whereGiven("geofence = ?", visits.geofence())
                 .whereGiven("collection = ?", visits.collection())
@@ -237,8 +237,7 @@ public final class HistoryQueries {
 
     /** Returns events, the newest first. */
     public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
-        return Page.first(
-                limit, database.read(sql -> new EventSearch(sql, visibility, events).newest(after, limit + 1)));
+        return Page.first(limit, database.read(sql -> new EventSearch(sql, scope, events).newest(after, limit + 1)));
     }
 
     /** Returns the names of the collections, silence rules and alarms that have recorded events. */
@@ -267,9 +266,7 @@ public final class HistoryQueries {
                     continue;
                 }
                 if (entity == null) {
-                    Select any = new Select("1", segment.table())
-                            .during(range)
-                            .aboutAny(visibility.entities(), sql.dialect(), segment);
+                    Select any = new Select("1", segment.table()).during(range).aboutAny(scope, sql.dialect(), segment);
                     replays.addAll(
                             sql.list(any.then("LIMIT 1"), row -> new TimeRange(segment.first(), segment.last())));
                 } else {
@@ -288,8 +285,8 @@ public final class HistoryQueries {
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
                 span(sql, () -> new Select("time", "events")
-                        .about(visibility.entities())
-                        .atVisibleGeofence(visibility, "rule")
+                        .about(scope)
+                        .atVisibleGeofence(scope)
                         .where("replayed")
                         .during(range)),
                 range,

@@ -3,7 +3,6 @@ package io.hereabouts.history;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
-import io.hereabouts.rules.Visibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,19 +43,16 @@ final class Select {
         return scope.isAll() ? where(dialect.anyEntity(segment.table())) : about(scope);
     }
 
-    /**
-     * Leaves out the events or visits whose geofence is not {@linkplain Visibility#shows visible}.
-     *
-     * @param rule the column with the name of the rule
-     */
-    Select atVisibleGeofence(Visibility visibility, String rule) {
-        if (visibility.isAll()) {
+    /** Leaves out the events or visits whose geofence is a moving entity outside a scope. */
+    Select atVisibleGeofence(EntityScope scope) {
+        if (scope.isAll()) {
             return this;
         }
-        List<Object> values = new ArrayList<>(visibility.rulesAtPlaces());
-        String isAtPlace = values.isEmpty() ? "false" : rule + " IN " + Sql.placeholders(values.size());
-        String isOwn = isIn("geofence", visibility.entities(), values);
-        return where("geofence IS NULL OR " + isAtPlace + " OR " + isOwn, values.toArray());
+        List<Object> values = new ArrayList<>();
+        String isReadable = isIn("geofence", scope, values);
+        return where(
+                isReadable + " OR NOT EXISTS (SELECT 1 FROM moving_geofences WHERE moving_entity = geofence)",
+                values.toArray());
     }
 
     /** Returns the condition that the id in a column is in a scope, and appends its parameters to {@code values}. */

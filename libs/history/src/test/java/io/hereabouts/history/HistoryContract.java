@@ -26,7 +26,6 @@ import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.rules.Visibility;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.ContentFilter;
@@ -48,7 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -593,8 +591,10 @@ abstract class HistoryContract {
         Partition events = new Partition();
         for (String van : List.of("van/a", "van/a/1", "van/a/\uD83D\uDE90", "van/a0", "van/b", "van/b/1")) {
             messages.add(day(0), van, fix("fleet/a", NOON, 1, "{\"speed\": 1}"));
-            events.add(day(0), van, event(EVENTS, "enter", "van/b", NOON, NOON, ""));
-            events.add(day(0), van, event(EVENTS, "enter", "van/c", NOON.plusSeconds(1), NOON.plusSeconds(1), ""));
+            events.add(day(0), van, event(EVENTS, "enter", "van/b", NOON, NOON, ", \"distance\": 5"));
+            events.add(day(0), van, event(EVENTS, "enter", "site/7", NOON.plusSeconds(1), NOON.plusSeconds(1), ""));
+            events.add(day(0), van, event(VISITS, "enter", "van/c", NOON, NOON, ", \"distance\": 5"));
+            events.add(day(0), van, event(EVENTS, "exit", "van/c", NOON, NOON.plusSeconds(2), ""));
         }
         events.recordWith(ALL_EVENTS);
         messages.recordWith(FLEET);
@@ -603,30 +603,29 @@ abstract class HistoryContract {
         IntStream.range(0, 2_000).forEach(i -> patterns.add(EntityPattern.parse("bus/" + i)));
         IntStream.range(0, 60).forEach(i -> patterns.add(EntityPattern.parse("tram/" + i + "/*")));
         EntityScope scope = EntityScope.of(patterns);
-        HistoryQueries atPlaces = queries.limitedTo(new Visibility(scope, Set.of("sites")));
-        HistoryQueries moving = queries.limitedTo(new Visibility(scope, Set.of()));
+        HistoryQueries limited = queries.limitedTo(scope);
         VisitSelection visits = new VisitSelection(TimeRange.ALL, null, null, null);
         EventSelection all = new EventSelection(TimeRange.ALL, null, null, null, null);
 
-        assertThat(atPlaces.visits(visits, null, 99).items())
+        assertThat(limited.visits(visits, null, 99).items())
                 .hasSize(6)
                 .extracting(Visit::entity)
                 .containsOnly("van/a/1", "van/a/\uD83D\uDE90", "van/b");
-        assertThat(moving.events(all, null, 99).items())
+        assertThat(limited.events(all, null, 99).items())
                 .extracting(each -> each.event().geofence())
-                .containsExactly("van/b", "van/b", "van/b");
-        assertThat(moving.track(EntityId.of("van/b"), TimeRange.ALL, null, 9).items())
+                .hasSize(6)
+                .containsOnly("site/7", "van/b");
+        assertThat(limited.track(EntityId.of("van/b"), TimeRange.ALL, null, 9).items())
                 .hasSize(1);
-        assertThat(moving.track(EntityId.of("van/b/1"), TimeRange.ALL, null, 9).items())
+        assertThat(limited.track(EntityId.of("van/b/1"), TimeRange.ALL, null, 9).items())
                 .isEmpty();
-        assertThat(allPages(after -> atPlaces.events(all, after, 2), ListedEvent::cursor))
+        assertThat(allPages(after -> limited.events(all, after, 2), ListedEvent::cursor))
                 .isEqualTo(queries.events(all, null, 99).items().stream()
-                        .filter(each -> scope.contains(each.event().entity()))
+                        .filter(each -> scope.contains(each.event().entity())
+                                && !"van/c".equals(each.event().geofence()))
                         .toList());
-        assertThat(moving.lastTime(EntityId.of("van/a"))).isEmpty();
-        assertThat(queries.limitedTo(new Visibility(EntityScope.NONE, Set.of("sites")))
-                        .events(all, null, 99)
-                        .items())
+        assertThat(limited.lastTime(EntityId.of("van/a"))).isEmpty();
+        assertThat(queries.limitedTo(EntityScope.NONE).events(all, null, 99).items())
                 .isEmpty();
     }
 

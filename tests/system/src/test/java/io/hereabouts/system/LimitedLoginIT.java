@@ -246,6 +246,8 @@ class LimitedLoginIT {
         assertThat(geofences(alice, "events?rule=too-close")).containsOnly("van/alice/2");
         assertThat(alice.expect(200, "GET", "state?inside=van/rival/2", "").path("features"))
                 .isEmpty();
+
+        cluster.applyRules(RULES.replace("{moving: 'van/*'}", "{stages: [{categories: [depot]}]}"));
         assertThat(walkAllOperations())
                 .allSatisfy((request, answer) -> assertThat(answer).as(request).doesNotContain("van/rival/2"));
     }
@@ -279,7 +281,11 @@ class LimitedLoginIT {
     }
 
     @Test
-    void shouldShowOnlyOwnEntitiesOnThePage() {
+    void shouldShowOnlyOwnEntitiesOnThePageWithoutTheWorldModel() throws Exception {
+        Path file = directory.resolve("security.yaml");
+        writeSecurity(
+                Files.readString(file).replace("[read-world, read-state, read-history]", "[read-state, read-history]"));
+        await().untilAsserted(() -> alice.expect(403, "GET", "world", ""));
         report("van/rival/2", 13.42, "{'speed': 80}");
         awaitRecorded(3, 5);
         try (Browser browser = new Browser()) {
@@ -290,13 +296,22 @@ class LimitedLoginIT {
             browser.press("#now-list", OWN);
             browser.sees("#inspector", "speed", "Recent events");
 
+            browser.seesOnMap(Browser.VEHICLE);
             assertThat(browser.text("body")).doesNotContain("rival", "NOT_AUTHORIZED", "lacks");
             assertThat(browser.errors()).isEmpty();
+
+            browser.press("#inspector", "depot/1");
+            browser.sees("#inspector .visits", OWN, "van/alice/2");
+            assertThat(browser.text("body")).doesNotContain("rival", "lacks");
         }
     }
 
     private Path limitAliceTo(String pattern) throws Exception {
-        Path written = Files.writeString(directory.resolve("new.yaml"), SECURITY.formatted(HASH, pattern));
+        return writeSecurity(SECURITY.formatted(HASH, pattern));
+    }
+
+    private Path writeSecurity(String text) throws Exception {
+        Path written = Files.writeString(directory.resolve("new.yaml"), text);
         return Files.move(written, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -1,7 +1,7 @@
 // The history on a card: the track and the visits of a vehicle, the chart of a vehicle or a sensor, and who was at a
 // site.
 
-import { get, session } from '../common/api.js';
+import { get, session, settled, statusOf } from '../common/api.js';
 import { fieldChart } from '../history/chart.js';
 import { fill, h, help, patch } from '../common/dom.js';
 import { historySection } from '../history/history.js';
@@ -104,7 +104,16 @@ async function load(range, signal) {
         if (!session.permissions.readState) await chart.load({ entity: id }, new Map(), range, signal);
         return loadSite(entity, range, signal);
     }
-    const { fixes, recording } = await track.load(id, range, signal);
+    const { value, error } = await settled(track.load(id, range, signal));
+    if (statusOf(error) === 403) {
+        // A user who may read only some vehicles still sees their visits to a site.
+        const visited = await loadVisits('geofence', id, range, { open: opener(range) }, signal);
+        signal.throwIfAborted();
+        patch(visits, visited.content);
+        return null;
+    }
+    if (!value) throw error;
+    const { fixes, recording } = value;
     const isFixed = entity?.geometry && new Set(fixes.map(({ position }) => `${position}`)).size === 1;
     if (isFixed) track.clear();
     if (mayReveal) track.reveal();
