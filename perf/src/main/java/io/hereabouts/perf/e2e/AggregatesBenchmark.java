@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -59,7 +60,7 @@ final class AggregatesBenchmark extends Benchmark {
 
     @Option(names = "--sensors", description = "entities that publish")
     @Range(max = 500_000)
-    private int sensors = 100_000;
+    private int sensors = 30_000;
 
     @Option(names = "--rounds", description = "rounds of each candidate")
     @Range(max = 100)
@@ -68,7 +69,12 @@ final class AggregatesBenchmark extends Benchmark {
     private final LongAdder refused = new LongAdder();
 
     private record Stack(
-            MqttTestClient gateway, Wiring wiring, ConsumerGroups groups, boolean aggregates, List<Double> rates) {}
+            String name,
+            MqttTestClient gateway,
+            Wiring wiring,
+            ConsumerGroups groups,
+            boolean aggregates,
+            List<Double> rates) {}
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
@@ -78,6 +84,7 @@ final class AggregatesBenchmark extends Benchmark {
                 progress.line(round < 1 ? "warm-up" : Progress.round(round, rounds));
                 for (Stack stack : stacks) {
                     double rate = messagesPerSecond(stack, round);
+                    progress.line(String.format(Locale.ROOT, "  %s: %.0f/s", stack.name, rate));
                     stack.rates.addAll(round < 1 ? List.of() : List.of(rate));
                 }
             }
@@ -124,7 +131,13 @@ final class AggregatesBenchmark extends Benchmark {
         }
         Wiring wiring = fixture.wiring();
         var groups = new ConsumerGroups(started.add(Admin.create(wiring.kafka().base("perf"))));
-        return new Stack(gateway, wiring, groups, members > 0, new ArrayList<>());
+        return new Stack(
+                members > 0 ? "places of " + members : "without aggregates",
+                gateway,
+                wiring,
+                groups,
+                members > 0,
+                new ArrayList<>());
     }
 
     private static PhysicalEntity entity(String category, int number, String wkt) {
