@@ -4,6 +4,7 @@ import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.chaos.Step.Part;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.KafkaCluster;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Processes;
@@ -44,8 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The system under the chaos test: Kafka, optionally PostGIS, a resolver, two routers and two edges. Each runs in its
- * own process, so that it can be killed or paused. Closing the stack ends all processes and deletes their data. Not
- * thread-safe.
+ * own process, so that it can be killed or paused. The edges admit only the {@link BenchmarkUser}. Closing the stack
+ * ends all processes and deletes their data. Not thread-safe.
  */
 final class ChaosStack implements AutoCloseable {
 
@@ -60,6 +61,13 @@ final class ChaosStack implements AutoCloseable {
      * router's failover.
      */
     private static final String SESSION_TIMEOUT = "6s";
+
+    private static final String ROLE =
+            """
+            {publish: [{topics: '#', about: anything}],
+             subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}],
+             permissions: [read-world, read-state]}
+            """;
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Map<Part, ChildProcess> processes = new ConcurrentHashMap<>();
@@ -146,11 +154,13 @@ final class ChaosStack implements AutoCloseable {
         for (int r = 0; r < ROUTERS; r++) {
             part(Step.Kind.ROUTER, r, settings);
         }
+        Path securityFile = BenchmarkUser.writeSecurityFile(directory, ROLE);
         for (int e = 0; e < EDGES; e++) {
             int port = Ports.free();
             Map<String, String> own = new HashMap<>(settings);
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
+            own.put("security.file", securityFile.toString());
             part(Step.Kind.EDGE, e, own);
             addresses.add(new MqttAddress(LOOPBACK, port));
         }

@@ -10,6 +10,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -219,8 +220,7 @@ final class Churn implements AutoCloseable {
     }
 
     private MqttTestClient client(int number, int edge) {
-        return MqttTestClient.builder(edges.get(edge).port(), "visitor-" + number)
-                .listener(message -> received.incrementAndGet())
+        return BenchmarkUser.builder(edges.get(edge), "visitor-" + number, message -> received.incrementAndGet())
                 .build();
     }
 

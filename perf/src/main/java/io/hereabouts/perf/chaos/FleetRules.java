@@ -6,6 +6,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
@@ -79,7 +80,7 @@ final class FleetRules implements AutoCloseable {
                 new EventOracle(new Polygons(Fleet.zone(city)), new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 20));
         this.alarmLatitude = Fleet.zone(city).getEnvelopeInternal().getMaxY();
         this.console = stack.startTrackerAndConsole();
-        this.subscriber = MqttClients.connect(stack.addresses().get(0), "dispatcher", this::receive);
+        this.subscriber = BenchmarkUser.connect(stack.addresses().get(0), "dispatcher", this::receive);
     }
 
     /** Stores the first version of the rules, and subscribes to their events. Must precede the first fix. */

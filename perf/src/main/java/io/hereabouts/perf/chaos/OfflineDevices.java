@@ -4,6 +4,7 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import io.hereabouts.bridge.delivery.ParkedRecords;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
@@ -36,11 +37,11 @@ final class OfflineDevices {
     static void leave(List<MqttAddress> edges) throws MeasurementException, InterruptedException {
         for (int i = 0; i < DEVICES; i++) {
             try (MqttTestClient device = MqttClients.connect(
-                    MqttClients.builder(edges.get(i % edges.size()), "offline-" + i, message -> {}), RESUME)) {
+                    BenchmarkUser.builder(edges.get(i % edges.size()), "offline-" + i, message -> {}), RESUME)) {
                 MqttClients.subscribe(device, TOPIC, 2);
             }
         }
-        try (MqttTestClient publisher = MqttClients.connect(edges.get(0), "offline-commands", message -> {})) {
+        try (MqttTestClient publisher = BenchmarkUser.connect(edges.get(0), "offline-commands", message -> {})) {
             for (String command : COMMANDS) {
                 MqttClients.await("publish to " + TOPIC, publisher.publishAsync(TOPIC, 2, command));
             }
@@ -79,7 +80,7 @@ final class OfflineDevices {
         List<String> received = new ArrayList<>();
         CompletableFuture<List<String>> all = new CompletableFuture<>();
         MqttTestClient device = MqttClients.connect(
-                MqttClients.builder(edge, id, message -> {
+                BenchmarkUser.builder(edge, id, message -> {
                     received.add(new String(message.getPayloadAsBytes(), StandardCharsets.UTF_8));
                     if (received.size() == COMMANDS.size()) {
                         all.complete(List.copyOf(received));

@@ -4,6 +4,7 @@ import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientConnectedContext;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -124,7 +125,7 @@ final class Roaming implements AutoCloseable {
      */
     static MqttTestClient.Builder reconnecting(
             MqttAddress edge, String id, Consumer<Mqtt5Publish> received, Runnable disconnected) {
-        return MqttClients.builder(edge, id, received)
+        return BenchmarkUser.builder(edge, id, received)
                 .reconnecting()
                 .configure(mqtt -> mqtt.addDisconnectedListener(context -> {
                     if (context.getClientConfig().getState().isConnected()

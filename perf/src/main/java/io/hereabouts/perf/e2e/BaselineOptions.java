@@ -33,7 +33,7 @@ final class BaselineOptions implements Benchmark.Options {
                 throw new MeasurementException("--baseline", e);
             }
         }
-        return new Baselines(Mosquitto.start("allow_anonymous true"), named);
+        return new Baselines(Mosquitto.startWithPassword(), named);
     }
 
     private List<Broker> named() {

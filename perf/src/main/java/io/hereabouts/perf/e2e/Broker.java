@@ -6,6 +6,7 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5ConnectBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -34,6 +35,8 @@ record Broker(String name, MqttAddress address, @Nullable Login login, Supplier<
 
     /** The User Name and Password of a CONNECT packet. */
     record Login(String user, String password) {
+        static final Login BENCHMARK_USER = new Login(BenchmarkUser.NAME, BenchmarkUser.PASSWORD);
+
         @Override
         public String toString() {
             return user + ":…";

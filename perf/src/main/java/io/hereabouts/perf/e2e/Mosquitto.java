@@ -1,6 +1,7 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.TempDirectory;
 import io.hereabouts.testkit.process.Ports;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running process of the Mosquitto broker that is installed on this machine, used as a baseline. It listens on the
@@ -23,6 +25,13 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
 
     private static final int ATTEMPTS = 200;
 
+    /** Starts a broker that admits only the {@link BenchmarkUser}, and only to the topic names of benchmarks. */
+    static Mosquitto startWithPassword() throws MeasurementException, InterruptedException {
+        try (TempDirectory directory = TempDirectory.create()) {
+            return start(Broker.Login.BENCHMARK_USER, BenchmarkUser.writeMosquittoFiles(directory.path(), "perf/#"));
+        }
+    }
+
     /**
      * Starts the broker, and waits up to 10 s until it listens.
      *
@@ -30,6 +39,11 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
      * @throws MeasurementException if Mosquitto is not installed, or does not start
      */
     static Mosquitto start(String... authentication) throws MeasurementException, InterruptedException {
+        return start(null, List.of(authentication));
+    }
+
+    private static Mosquitto start(Broker.@Nullable Login login, List<String> authentication)
+            throws MeasurementException, InterruptedException {
         MqttAddress address = new MqttAddress("127.0.0.1", Ports.free());
         List<String> configuration = new ArrayList<>(List.of(
                 "listener " + address.port() + " " + address.host(),
@@ -37,10 +51,10 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
                 "max_inflight_messages 1000",
                 "max_queued_messages 1000000",
                 "log_type error"));
-        configuration.addAll(List.of(authentication));
+        configuration.addAll(authentication);
         try (TempDirectory directory = TempDirectory.create()) {
             Process process = launch(Files.write(directory.path().resolve("mosquitto.conf"), configuration));
-            Mosquitto mosquitto = new Mosquitto(process, new Broker("Mosquitto", address, null, () -> process.info()
+            Mosquitto mosquitto = new Mosquitto(process, new Broker("Mosquitto", address, login, () -> process.info()
                     .totalCpuDuration()));
             try {
                 mosquitto.awaitListening();

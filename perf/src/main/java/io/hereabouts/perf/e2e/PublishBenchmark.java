@@ -56,7 +56,7 @@ final class PublishBenchmark extends Benchmark {
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         try (Baselines baselines = baselineOptions.open();
-                StackFixture fixture = StackFixture.open(stack, progress);
+                StackFixture fixture = StackFixture.openWithPassword(stack, progress);
                 TinyWorld world = addWorld(fixture);
                 Loads loads = new Loads()) {
             Broker edge = fixture.edge();
@@ -78,6 +78,9 @@ final class PublishBenchmark extends Benchmark {
         result.note("latency: from when a message was due to its arrival at each subscriber; open loop at " + load.rate
                         + "/s")
                 .note("throughput: closed loop, " + load.window + " publications in flight");
+        if (stack.kafka() == null) {
+            result.note("the stack and Mosquitto require a password, and check each message against an ACL");
+        }
     }
 
     private TinyWorld addWorld(StackFixture fixture) throws MeasurementException, InterruptedException {

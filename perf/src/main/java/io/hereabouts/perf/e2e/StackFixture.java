@@ -2,6 +2,7 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Processes;
@@ -35,20 +36,28 @@ final class StackFixture implements AutoCloseable {
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
     private static final long RETRY_NANOS = 100_000_000;
 
+    private static final String ROLE =
+            """
+            {publish: [{topics: 'perf/#', about: {entities: ['perf/*']}}, {topics: 'perf/#'}],
+             subscribe: [{topics: 'perf/#'}]}
+            """;
+
     private final Deque<ChildProcess> started = new ArrayDeque<>();
     private final TempDirectory directory;
     private final Map<String, String> settings;
     private final Progress progress;
+    private final Broker.@Nullable Login login;
     private final Broker edge;
     private @Nullable ChildProcess stack;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, TempDirectory directory, Progress progress)
+    private StackFixture(StackOptions options, boolean withPassword, TempDirectory directory, Progress progress)
             throws MeasurementException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
         this.settings = new HashMap<>(options.settings());
         this.isExternal = options.kafka() != null;
+        this.login = withPassword && !isExternal ? Broker.Login.BENCHMARK_USER : null;
         if (options.kafka() != null) {
             settings.put("kafka.bootstrap-servers", options.kafka());
             this.edge = new Broker(NAME, Objects.requireNonNull(options.mqtt()), null, Optional::empty);
@@ -56,6 +65,11 @@ final class StackFixture implements AutoCloseable {
         }
         progress.line("starting a stack");
         settings.put("data", directory.path().resolve("stack").toString());
+        if (withPassword) {
+            settings.put(
+                    "security.file",
+                    BenchmarkUser.writeSecurityFile(directory.path(), ROLE).toString());
+        }
         Map<String, String> own = new HashMap<>(settings);
         own.putAll(Map.of(
                 "kafka.port", "0",
@@ -73,9 +87,23 @@ final class StackFixture implements AutoCloseable {
      */
     static StackFixture open(StackOptions options, Progress progress)
             throws MeasurementException, InterruptedException {
+        return open(options, false, progress);
+    }
+
+    /**
+     * Does the same as {@link #open}, but a new stack admits only the {@link BenchmarkUser}, and only to the topic
+     * names and entities below {@code perf/}.
+     */
+    static StackFixture openWithPassword(StackOptions options, Progress progress)
+            throws MeasurementException, InterruptedException {
+        return open(options, true, progress);
+    }
+
+    private static StackFixture open(StackOptions options, boolean withPassword, Progress progress)
+            throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(options, directory, progress);
+            StackFixture fixture = new StackFixture(options, withPassword, directory, progress);
             if (fixture.isExternal()) {
                 ForeignTraffic.requireNone(fixture.wiring());
             }
@@ -122,15 +150,16 @@ final class StackFixture implements AutoCloseable {
      */
     void awaitAccepted(String clientId, String descriptor) throws MeasurementException, InterruptedException {
         long begin = System.nanoTime();
+        String topic = "perf/" + clientId;
         try (MqttTestClient client = edge.connect(clientId, m -> {})) {
-            Ack answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
+            Ack answer = MqttClients.await("subscribe", client.subscribeAsync(topic, 0, descriptor, "world"));
             while (answer.refused()) {
                 if (System.nanoTime() - begin > ACCEPTED_WITHIN.toNanos()) {
                     throw new MeasurementException(
                             "the stack does not know the entities of this run: " + answer.reason());
                 }
                 TimeUnit.NANOSECONDS.sleep(RETRY_NANOS);
-                answer = MqttClients.await("subscribe", client.subscribeAsync(clientId, 0, descriptor, "world"));
+                answer = MqttClients.await("subscribe", client.subscribeAsync(topic, 0, descriptor, "world"));
             }
         }
     }
@@ -149,8 +178,8 @@ final class StackFixture implements AutoCloseable {
     }
 
     /** Returns the MQTT listener of a process that this fixture has started. */
-    static Broker broker(ChildProcess edge) throws InterruptedException {
-        return new Broker(NAME, new MqttAddress(LOOPBACK, edge.port("mqtt")), null, () -> Optional.of(edge.cpuTime()));
+    Broker broker(ChildProcess edge) throws InterruptedException {
+        return new Broker(NAME, new MqttAddress(LOOPBACK, edge.port("mqtt")), login, () -> Optional.of(edge.cpuTime()));
     }
 
     private ChildProcess keep(ChildProcess process) {

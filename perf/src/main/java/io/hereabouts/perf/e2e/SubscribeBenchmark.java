@@ -98,8 +98,8 @@ final class SubscribeBenchmark extends Benchmark {
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         try (Baselines baselines = baselineOptions.open();
-                StackFixture fixture = StackFixture.open(stack, progress)) {
-            Broker second = StackFixture.broker(fixture.startEdge(prefix.replace('/', '-')));
+                StackFixture fixture = StackFixture.openWithPassword(stack, progress)) {
+            Broker second = fixture.broker(fixture.startEdge(prefix.replace('/', '-')));
             progress.line("adding " + entities + " entities, ids " + prefix + "/…");
             try (TinyWorld world = TinyWorld.add(fixture, prefix, entities)) {
                 connect("new", second, true);

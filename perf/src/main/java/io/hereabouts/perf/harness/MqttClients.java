@@ -31,12 +31,6 @@ public final class MqttClients {
                 .listener(listener);
     }
 
-    /** Connects a new client with Clean Start. The listener is called with every message, on a thread of the client. */
-    public static MqttTestClient connect(MqttAddress broker, String id, Consumer<Mqtt5Publish> listener)
-            throws MeasurementException, InterruptedException {
-        return connect(builder(broker, id, listener), Mqtt5Connect.builder().build());
-    }
-
     /** Builds a client, sends this CONNECT, and waits for the CONNACK. */
     public static MqttTestClient connect(MqttTestClient.Builder options, Mqtt5Connect connect)
             throws MeasurementException, InterruptedException {

@@ -1,0 +1,70 @@
+package io.hereabouts.perf.harness;
+
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connectors.replay.mqtt.MqttAddress;
+import io.hereabouts.edgeapi.security.PasswordHash;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The user as which all clients of a benchmark log in, if the benchmark's brokers require a password. */
+public final class BenchmarkUser {
+    public static final String NAME = "perf";
+    public static final String PASSWORD = PasswordHash.newSecret();
+
+    private static final String SECURITY_FILE =
+            """
+            users:
+              %s: {password: '%s', roles: [client]}
+            roles:
+              client: %s
+            """;
+
+    private BenchmarkUser() {}
+
+    /**
+     * Writes a security file that admits only this user into a directory, and returns the file.
+     *
+     * @param role the user's grants and permissions, as a YAML mapping in braces
+     */
+    public static Path writeSecurityFile(Path directory, String role) throws MeasurementException {
+        return write(
+                directory.resolve("security.yaml"),
+                SECURITY_FILE.formatted(NAME, PasswordHash.ofSecret(PASSWORD), role.replace('\n', ' ')));
+    }
+
+    /**
+     * Writes a password file and an ACL file for Mosquitto into a directory, and returns the lines of
+     * {@code mosquitto.conf} that admit only this user, and only to this topic filter.
+     */
+    public static List<String> writeMosquittoFiles(Path directory, String topicFilter) throws MeasurementException {
+        Path passwords = write(directory.resolve("passwords"), NAME + ":" + PasswordHash.ofSecret(PASSWORD) + "\n");
+        Path acl = write(directory.resolve("acl"), "user " + NAME + "\ntopic readwrite " + topicFilter + "\n");
+        // If root starts Mosquitto, it changes by default to a user that cannot read these files.
+        return List.of("password_file " + passwords, "acl_file " + acl, "user " + System.getProperty("user.name"));
+    }
+
+    private static Path write(Path file, String text) throws MeasurementException {
+        try {
+            return Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new MeasurementException("cannot write " + file, e);
+        }
+    }
+
+    /** Returns the builder of {@link MqttClients#builder}, with this user's credentials. */
+    public static MqttTestClient.Builder builder(MqttAddress broker, String id, Consumer<Mqtt5Publish> listener) {
+        return MqttClients.builder(broker, id, listener).credentials(NAME, PASSWORD);
+    }
+
+    /** Connects a new client with Clean Start. The listener is called with every message, on a thread of the client. */
+    public static MqttTestClient connect(MqttAddress broker, String id, Consumer<Mqtt5Publish> listener)
+            throws MeasurementException, InterruptedException {
+        return MqttClients.connect(
+                builder(broker, id, listener), Mqtt5Connect.builder().build());
+    }
+}
