@@ -52,6 +52,9 @@ class UpgradeIT {
     private final int consolePort = Ports.free();
     private final int kafkaPort = Ports.free();
 
+    /** Whether the system has a security file, so that clients and commands must log in. */
+    private boolean secured;
+
     @TempDir
     Path home;
 
@@ -106,7 +109,7 @@ class UpgradeIT {
 
         follow("Carry over the world model, the rules and the history", () -> {
             awaitAnswer("/api/entities/site/13", "Treptow warehouse");
-            try (MqttTestClient device = MqttTestClient.connected(mqttPort, "device")) {
+            try (MqttTestClient device = client("device").connect()) {
                 device.publish("fleet/7", AT_LEAST_ONCE, AT_SITE_13);
             }
             assertHistoryContinues();
@@ -114,7 +117,8 @@ class UpgradeIT {
     }
 
     @Test
-    void shouldUpgradeToSeparateProcessesWithPostgis() throws Exception {
+    void shouldUpgradeToSeparateProcessesWithPostgisAndASecurityFile() throws Exception {
+        secured = true;
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         Path password = Files.writeString(home.resolve("password"), database.password());
         try (TestKafka kafka = TestKafka.shared()) {
@@ -126,6 +130,7 @@ class UpgradeIT {
                     world.postgis.url=%s
                     world.postgis.user=%s
                     world.postgis.password-file=%s
+                    security.file=security.yaml
                     """
                             .formatted(
                                     kafka.bootstrapServers(),
@@ -142,6 +147,9 @@ class UpgradeIT {
         install("hereabouts", OLD_JARS + "/*", Hereabouts.class.getName());
         assertThat(ShellCommand.run("hereabouts --version", home, environment()))
                 .contains("hereabouts 3.0.0");
+        if (secured) {
+            writeOldSecurityFile();
+        }
         try (var old = new ShellCommand(
                 "hereabouts up --config hereabouts.properties --set rules.file=rules.yaml", home, environment())) {
             await().atMost(TIMEOUT).until(() -> !old.isAlive() || old.output().contains("console: "));
@@ -200,6 +208,30 @@ class UpgradeIT {
                 """);
     }
 
+    private void writeOldSecurityFile() throws Exception {
+        ShellCommand.run(
+                """
+                cat >security.yaml <<END
+                users:
+                  ann: {password: '$(echo secret | hereabouts password)', roles: [operator, reader]}
+                anonymous: {roles: [reader]}
+                roles:
+                  reader: {permissions: [read-world, read-state, read-history]}
+                  operator:
+                    publish: [{topics: '#', about: anything}]
+                    subscribe: [{topics: ['#', '\\$hereabouts/events/#']}]
+                    permissions: [administer]
+                END
+                """,
+                home,
+                environment());
+    }
+
+    private MqttTestClient client(String id) {
+        var builder = MqttTestClient.builder(mqttPort, id);
+        return (secured ? builder.credentials("ann", "secret") : builder).build();
+    }
+
     /** Leaves a van inside site 12, its visit, a retained message, and two offline sessions with queued messages. */
     private void createState() throws Exception {
         Files.copy(ROOT.resolve("docs/examples/sites.csv"), home.resolve("sites.csv"));
@@ -207,10 +239,9 @@ class UpgradeIT {
                 "hereabouts world import sites.csv --category site --config hereabouts.properties",
                 home,
                 environment());
-        try (MqttTestClient office = MqttTestClient.create(mqttPort, "office").startSession(SESSION_SECONDS);
-                MqttTestClient dispatcher =
-                        MqttTestClient.create(mqttPort, "dispatcher").startSession(SESSION_SECONDS);
-                MqttTestClient device = MqttTestClient.connected(mqttPort, "device")) {
+        try (MqttTestClient office = client("office").startSession(SESSION_SECONDS);
+                MqttTestClient dispatcher = client("dispatcher").startSession(SESSION_SECONDS);
+                MqttTestClient device = client("device").connect()) {
             office.subscribe(
                     "doors/#",
                     EXACTLY_ONCE,
@@ -241,9 +272,9 @@ class UpgradeIT {
     private void assertStateContinues() {
         awaitAnswer("/api/entities/site/13", "Treptow warehouse");
         awaitAnswer("/api/state?prefix=van", "van/7", "site/12");
-        try (MqttTestClient office = MqttTestClient.create(mqttPort, "office");
-                MqttTestClient dispatcher = MqttTestClient.create(mqttPort, "dispatcher");
-                MqttTestClient device = MqttTestClient.connected(mqttPort, "device")) {
+        try (MqttTestClient office = client("office");
+                MqttTestClient dispatcher = client("dispatcher");
+                MqttTestClient device = client("device").connect()) {
             assertThat(office.resumeSession(SESSION_SECONDS)).isTrue();
             assertThat(dispatcher.resumeSession(SESSION_SECONDS)).isTrue();
 
@@ -289,7 +320,10 @@ class UpgradeIT {
     }
 
     private Map<String, String> environment() {
-        return Map.of("PATH", home + ":" + System.getenv("PATH"));
+        String path = home + ":" + System.getenv("PATH");
+        return secured
+                ? Map.of("PATH", path, "HEREABOUTS_MQTT_USERNAME", "ann", "HEREABOUTS_MQTT_PASSWORD", "secret")
+                : Map.of("PATH", path);
     }
 
     private static String section(String heading) throws IOException {
