@@ -65,7 +65,7 @@ public final class Console implements AutoCloseable, HealthCheck {
             Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(LatestState.follow(config.kafka(), config.topics(), world, metrics));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
-            this.server = JavalinServer.start(config.host(), config.port(), metrics, javalin -> {
+            this.server = JavalinServer.start(config, metrics, javalin -> {
                 OriginPolicy origins = new OriginPolicy(config);
                 javalin.before(origins);
                 logins.addTo(javalin);

@@ -37,6 +37,7 @@ public record ConsoleConfig(
         String host,
         int port,
         Optional<URI> url,
+        boolean forwardedFor,
         List<String> allowedHosts,
         List<String> allowedOrigins,
         URI edge,
@@ -71,6 +72,7 @@ public record ConsoleConfig(
                 console.host(),
                 console.port(),
                 problems.collect(() -> console.url().map(text -> origin("console.url", text, "http"))),
+                console.forwardedFor(),
                 problems.collect(() -> console.allowedHosts().orElse(List.of()).stream()
                         .map(text -> hostName(text.strip()))
                         .toList()),

@@ -1,10 +1,12 @@
 package io.hereabouts.console.http;
 
+import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.javalin.Javalin;
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
 import io.javalin.json.JavalinJackson;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.http.HttpServletResponse;
@@ -12,8 +14,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.ee10.servlet.ServletHolder;
 import org.eclipse.jetty.http.HttpHeader;
@@ -28,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class JavalinServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(JavalinServer.class);
+    private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]{2,45}");
     private static final HttpServer.Limits LIMITS = new HttpServer.Limits(250, 64 << 10, Request.MAX_BODY_BYTES);
 
     private JavalinServer() {}
@@ -37,8 +42,10 @@ public final class JavalinServer {
      *
      * @throws IOException if the server cannot listen on the address; the message names the settings to change
      */
-    public static HttpServer start(String host, int port, MeterRegistry metrics, Consumer<RoutesConfig> addRoutes)
+    public static HttpServer start(ConsoleConfig console, MeterRegistry metrics, Consumer<RoutesConfig> addRoutes)
             throws IOException {
+        String host = console.host();
+        int port = console.port();
         Javalin javalin = Javalin.create(config -> {
             config.startup.startupWatcherEnabled = false;
             config.jsonMapper(new JavalinJackson(Request.JSON, false));
@@ -46,6 +53,9 @@ public final class JavalinServer {
                             "hereabouts.console.requests", "status", String.valueOf(http.statusCode()))
                     .increment());
             config.router.javaLangErrorHandler(JavalinServer::fail);
+            if (console.forwardedFor()) {
+                config.contextResolver.ip = JavalinServer::forwardedAddress;
+            }
             addRoutes.accept(config.routes);
         });
         var servlets = new ServletContextHandler();
@@ -56,6 +66,13 @@ public final class JavalinServer {
         } catch (IOException e) {
             throw new IOException(AddressAdvice.cannotListen(host, port, "console", "console.port", e), e);
         }
+    }
+
+    /** Returns the last address in {@code X-Forwarded-For}. The proxy has added it, and the client any earlier ones. */
+    private static String forwardedAddress(Context http) {
+        String all = String.join(",", Collections.list(http.req().getHeaders("X-Forwarded-For")));
+        String last = all.substring(all.lastIndexOf(',') + 1).strip();
+        return ADDRESS.matcher(last).matches() ? last : http.req().getRemoteAddr();
     }
 
     /** Passes an error such as {@link OutOfMemoryError} on to {@link #refuse}. Javalin would send an empty body. */

@@ -66,6 +66,8 @@ class LoginsTest {
                                 file.toString(),
                                 "security.reload",
                                 "50ms",
+                                "console.port",
+                                "0",
                                 "console.allowed-origins",
                                 TOOL),
                         Map.of()),
@@ -75,7 +77,7 @@ class LoginsTest {
         AccessControl access = started.add(AccessControl.open(
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
-        HttpServer server = JavalinServer.start("127.0.0.1", 0, new SimpleMeterRegistry(), javalin -> {
+        HttpServer server = JavalinServer.start(config, new SimpleMeterRegistry(), javalin -> {
             javalin.before(new OriginPolicy(config));
             logins.addTo(javalin);
             new Routes(javalin, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {

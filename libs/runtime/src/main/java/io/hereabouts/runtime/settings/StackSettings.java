@@ -537,6 +537,10 @@ public interface StackSettings {
         /** The URL at which browsers reach the console. It is needed if they use a host name or a proxy. */
         Optional<String> url();
 
+        /** Whether a proxy in front of the console reports each client's address in {@code X-Forwarded-For}. */
+        @WithDefault("false")
+        boolean forwardedFor();
+
         /** Further host names by which callers reach the console, such as the name of its container. */
         Optional<List<String>> allowedHosts();
 
