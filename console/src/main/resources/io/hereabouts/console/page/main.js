@@ -1,6 +1,6 @@
 // The entry point of the page. It shows the login form if necessary, and then loads the views.
 
-import { get, post, request, session } from './common/api.js';
+import { get, post, request, session, settled, statusOf } from './common/api.js';
 import { $, findAll, valuesOf } from './common/dom.js';
 import { replace, state, update, watch } from './common/state.js';
 import { messageOf, required } from './common/values.js';
@@ -19,7 +19,20 @@ function login() {
     };
 }
 
+/** Reports it if only the console or only the edges have a security file. */
+async function compareSecurity() {
+    const { value, error } = await settled(get('edges'));
+    const open = value?.edges.find((edge) => edge.secured === false);
+    const remedy = 'Set security.file to the same file for the console and all edges, and restart them.';
+    if (!session.secured && statusOf(error) === 401) {
+        $('misconfigured').textContent = `The edges have a security file, but this console has none. ${remedy}`;
+    } else if (session.secured && open) {
+        $('misconfigured').textContent = `Edge ${open.id} has no security file, so it admits everybody. ${remedy}`;
+    }
+}
+
 async function start() {
+    if (session.permissions.administer) void compareSecurity();
     const nav = required(document.querySelector('nav'));
     const tabs = [...nav.querySelectorAll('button')];
     tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', range: '' })));
@@ -52,7 +65,11 @@ async function start() {
 try {
     Object.assign(session, await get('session'));
     // A host name without a dot, such as a Compose service name, usually does not resolve on the user's machine.
-    if (!/[.:]/.test(session.mqtt.host)) session.mqtt.host = location.hostname;
+    if (!/[.:]/.test(session.mqtt.host)) {
+        session.mqtt.host = location.hostname;
+        // The proxy that ends TLS for this page also ends it for MQTT, and publishes no plaintext port.
+        if (location.protocol === 'https:' && !session.mqtt.tls) Object.assign(session.mqtt, { port: 8883, tls: true });
+    }
     $('starting').textContent = '';
     await (session.authenticated || Object.values(session.permissions).includes(true) ? start() : login());
 } catch (error) {

@@ -155,6 +155,7 @@ public final class EdgeRoutes {
                 address,
                 reasons.isEmpty() ? "ready" : "not ready",
                 reasons,
+                authenticator.isSecured(),
                 metrics.value("connections"),
                 metrics.value("sessions"),
                 metrics.value("subscriptions"),

@@ -35,6 +35,16 @@ export class ApiError extends Error {
 export const statusOf = (error) => (error instanceof ApiError ? error.status : undefined);
 
 /**
+ * Shows the login form if the login has ended, or if the console was restarted with a security file. The status 401 does
+ * not prove that, because the console also passes on the refusals of the edges.
+ */
+async function reloadIfLoggedOut() {
+    if (session.secured && !session.authenticated) return;
+    const { secured, authenticated } = await get('session');
+    if (secured && !authenticated) location.reload();
+}
+
+/**
  * Sends a request to the API, and returns the response. It throws an ApiError for an error response, and a plain
  * Error if there is no response.
  *
@@ -54,8 +64,7 @@ export async function request(method, path, body, signal, headers) {
     });
     if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
-    // The login has ended, or the console was restarted with a security file. Reloading shows the login form.
-    if (response.status === 401 && (session.authenticated || session.secured === false)) location.reload();
+    if (response.status === 401 && path !== 'session') await reloadIfLoggedOut();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
     throw new ApiError(response.status, problem);
 }

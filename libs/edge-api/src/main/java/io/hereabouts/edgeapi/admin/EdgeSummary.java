@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param http the {@code host:port} of the edge's HTTP endpoint
  * @param state {@code ready}, {@code not ready} or {@code unreachable}
  * @param reasons the reasons why the edge is not ready
+ * @param secured whether the edge has a security file; null if the edge is unreachable
  * @param lag the number of deliveries in Kafka that the edge has not read yet
  * @param dropped the number of dropped messages for each reason
  * @param fieldEdges the field edges that use this edge as their uplink
@@ -23,6 +24,7 @@ public record EdgeSummary(
         @Nullable String http,
         String state,
         List<String> reasons,
+        @Nullable Boolean secured,
         @Nullable Long connections,
         @Nullable Long sessions,
         @Nullable Long subscriptions,
@@ -65,6 +67,7 @@ public record EdgeSummary(
                 http.isEmpty() ? null : http,
                 "unreachable",
                 List.of(reason),
+                null,
                 null,
                 null,
                 null,
