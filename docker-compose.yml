@@ -2,7 +2,7 @@
 # docker-compose 1.29.
 #
 # No service requires authentication, so all ports are bound to 127.0.0.1. The variable BIND_ADDRESS changes the address
-# of the MQTT and WebSocket ports only.
+# of the MQTT and WebSocket ports only. To admit other machines, add deploy/docker/secure.yml.
 
 x-settings: &settings
   HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS: kafka:9092
@@ -29,6 +29,24 @@ x-kafka-ready: &kafka-ready
     condition: service_healthy
   topics:
     condition: service_completed_successfully
+
+x-postgis-ready: &postgis-ready
+  <<: *kafka-ready
+  postgis:
+    condition: service_healthy
+  postgis-upgrade:
+    condition: service_completed_successfully
+
+x-psql: &psql
+  image: hereabouts-postgis
+  pull_policy: never
+  user: postgres
+  entrypoint: ["psql", "-h", "postgis", "-U", "hereabouts", "-v", "ON_ERROR_STOP=1"]
+  environment:
+    PGPASSWORD: ${POSTGIS_PASSWORD:-hereabouts}
+  depends_on:
+    postgis:
+      condition: service_healthy
 
 services:
   kafka:
@@ -68,8 +86,10 @@ services:
     restart: unless-stopped
 
   postgis:
-    image: postgis/postgis:16-3.4
-    platform: linux/amd64    # The image exists only for amd64. Docker Desktop emulates that on ARM.
+    image: hereabouts-postgis
+    build:
+      context: deploy/docker
+      dockerfile: postgis.Dockerfile
     environment:
       POSTGRES_DB: hereabouts
       POSTGRES_USER: hereabouts
@@ -79,11 +99,15 @@ services:
     healthcheck:
       # The check uses TCP, because the server already accepts connections on its Unix socket while the image is still
       # initializing the database.
-      test: ["CMD", "psql", "-h", "127.0.0.1", "-U", "hereabouts", "-d", "hereabouts", "-qtc", "select postgis_version()"]
+      test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "hereabouts"]
       interval: 5s
       timeout: 5s
       retries: 20
     restart: unless-stopped
+
+  postgis-upgrade:
+    <<: *psql
+    command: ["-f", "/opt/hereabouts/postgis-upgrade.sql"]
 
   topics:
     <<: *hereabouts
@@ -104,16 +128,13 @@ services:
     command: resolver
     environment: *world
     stop_grace_period: 30s
-    depends_on:
-      <<: *kafka-ready
-      postgis:
-        condition: service_healthy
+    depends_on: *postgis-ready
     restart: unless-stopped
 
-  # You can run several routers, for example with --scale router=3.
   router:
     <<: *hereabouts
     command: router
+    scale: ${ROUTERS:-1}
     environment:
       <<: *settings
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx1g}
@@ -122,27 +143,26 @@ services:
       <<: *kafka-ready
     restart: unless-stopped
 
-  # You can run several trackers, for example with --scale tracker=2. A new container restores its state from Kafka.
+  # A new container restores its state from Kafka.
   tracker:
     <<: *hereabouts
     command: tracker
+    scale: ${TRACKERS:-1}
     environment:
       <<: *world
-      HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /run/secrets
+      HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /var/lib/hereabouts-secrets
     volumes:
-      - "${WEBHOOK_SECRETS:-./deploy/docker/secrets}:/run/secrets:ro"
+      - webhook-secrets:/var/lib/hereabouts-secrets:ro
     stop_grace_period: 60s
-    depends_on:
-      <<: *kafka-ready
-      postgis:
-        condition: service_healthy
+    depends_on: *postgis-ready
     restart: unless-stopped
 
-  # You can run up to 16 edges (the limit in deploy/docker/haproxy.cfg), for example with --scale edge=3.
+  # You can run up to 16 edges (the limit in deploy/docker/haproxy.cfg).
   edge:
     <<: *hereabouts
     entrypoint: ["/opt/hereabouts/with-edge-id", "/opt/hereabouts/bin/hereabouts"]
     command: edge
+    scale: ${EDGES:-1}
     environment:
       <<: *settings
       HEREABOUTS_MQTT_HOST: 0.0.0.0
@@ -161,24 +181,20 @@ services:
       <<: *kafka-ready
     restart: unless-stopped
 
-  # MQTT clients reach the edges only through this load balancer, which finds the edges by DNS.
+  # Clients reach the edges and the console only through this load balancer, which finds them by DNS.
   haproxy:
-    image: haproxy:3.2
+    image: hereabouts-haproxy
+    build:
+      context: deploy/docker
+      dockerfile: haproxy.Dockerfile
     ports:
       - "${BIND_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
       - "${BIND_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
-    volumes:
-      - ./deploy/docker/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
-      - ./deploy/docker/health:/usr/local/bin/health:ro
-    healthcheck:
-      test: ["CMD", "/usr/local/bin/health"]
-      interval: 5s
-      timeout: 10s
-      start_period: 120s
+      # The console can change the world model and end sessions, so BIND_ADDRESS does not apply to its port.
+      - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"
     restart: unless-stopped
 
-  # The console can change the world model and end sessions, so BIND_ADDRESS does not apply to its port. The console
-  # finds the edges by their leases in Kafka.
+  # The console finds the edges by their leases in Kafka.
   console:
     <<: *hereabouts
     command: console
@@ -189,12 +205,11 @@ services:
       HEREABOUTS_CONSOLE_ALLOWED_HOSTS: console
       HEREABOUTS_CONSOLE_ALLOWED_ORIGINS: ${CONSOLE_ALLOWED_ORIGINS:-}
       HEREABOUTS_CONSOLE_EDGE: mqtt://haproxy:1883
-    ports:
-      - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"
-    depends_on:
-      <<: *kafka-ready
-      postgis:
-        condition: service_healthy
+      HEREABOUTS_CONSOLE_FORWARDED_FOR: "true"
+      HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /var/lib/hereabouts-secrets
+    volumes:
+      - webhook-secrets:/var/lib/hereabouts-secrets
+    depends_on: *postgis-ready
     restart: unless-stopped
 
   # Copies the messages of another broker. It starts only with --profile source; see docs/guides/brokers.md.
@@ -211,38 +226,35 @@ services:
     depends_on:
       edge:
         condition: service_healthy
-      haproxy:
-        condition: service_started
     restart: unless-stopped
 
   # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: hereabouts-prometheus
+    build:
+      context: deploy/docker
+      dockerfile: prometheus.Dockerfile
     profiles: ["monitoring"]
     ports:
       - "127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"
     volumes:
-      - ./deploy/docker/monitoring/prometheus:/etc/prometheus:ro
       - prometheus-data:/prometheus
     restart: unless-stopped
 
   # Creates the read-only database user of Grafana. Unlike an init script, this also works on an existing volume.
   history-reader:
-    image: postgis/postgis:16-3.4
-    platform: linux/amd64
+    <<: *psql
     profiles: ["monitoring"]
-    entrypoint: ["psql", "-h", "postgis", "-U", "hereabouts", "-v", "ON_ERROR_STOP=1", "-f", "/history-reader.sql"]
-    command: ["-v", "owner=hereabouts", "-v", "password=${HISTORY_READER_PASSWORD:-history}"]
-    environment:
-      PGPASSWORD: ${POSTGIS_PASSWORD:-hereabouts}
-    volumes:
-      - ./deploy/docker/monitoring/grafana/history-reader.sql:/history-reader.sql:ro
-    depends_on:
-      postgis:
-        condition: service_healthy
+    command:
+      - --file=/opt/hereabouts/history-reader.sql
+      - --set=owner=hereabouts
+      - --set=password=${HISTORY_READER_PASSWORD:-history}
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: hereabouts-grafana
+    build:
+      context: deploy/docker
+      dockerfile: grafana.Dockerfile
     profiles: ["monitoring"]
     environment:
       # Anybody can view the dashboards without a password, and nobody can log in to change them.
@@ -258,9 +270,6 @@ services:
       HISTORY_READER_PASSWORD: ${HISTORY_READER_PASSWORD:-history}
     ports:
       - "127.0.0.1:${GRAFANA_PORT:-3000}:3000"
-    volumes:
-      - ./deploy/docker/monitoring/grafana/datasources:/etc/grafana/provisioning/datasources:ro
-      - ./deploy/docker/monitoring/grafana/dashboards:/etc/grafana/provisioning/dashboards:ro
     depends_on:
       prometheus:
         condition: service_started
@@ -269,7 +278,7 @@ services:
     restart: unless-stopped
 
   # Runs a hereabouts command: docker compose run --rm cli COMMAND
-  # The directory named by the variable FILES (by default this directory) is the command's read-only working directory.
+  # The directory named by the variable FILES (by default this directory) is the command's working directory.
   cli:
     image: hereabouts-cli
     build:
@@ -277,10 +286,35 @@ services:
       dockerfile: deploy/docker/Dockerfile
       target: cli
     profiles: ["cli"]
-    environment: *world
+    environment:
+      <<: *world
+      HEREABOUTS_MQTT_HOST: haproxy
+      HEREABOUTS_CONSOLE_URL: http://console:8080
+      # A variable without a value comes from your shell.
+      HEREABOUTS_MQTT_USERNAME:
+      HEREABOUTS_MQTT_PASSWORD:
     working_dir: /files
     volumes:
-      - "${FILES:-.}:/files:ro"
+      - "${FILES:-.}:/files"
+    # The option 'z' would satisfy SELinux too, but would relabel all your files.
+    security_opt: ["label=disable"]
+    healthcheck:
+      disable: true
+
+  # Runs tar on all volumes but that of Prometheus; see "Backup" in docs/guides/operations.md.
+  tar:
+    <<: *hereabouts
+    profiles: ["backup"]
+    user: root
+    entrypoint: ["tar", "--numeric-owner", "--sparse", "--directory=/volumes"]
+    volumes:
+      - kafka-data:/volumes/kafka
+      - postgis-data:/volumes/postgis
+      - edge-data:/volumes/edges
+      - webhook-secrets:/volumes/secrets
+    # Docker would otherwise copy the whole archive to its log.
+    logging:
+      driver: none
     healthcheck:
       disable: true
 
@@ -288,4 +322,5 @@ volumes:
   kafka-data:
   postgis-data:
   edge-data:
+  webhook-secrets:
   prometheus-data:

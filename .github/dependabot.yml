@@ -25,9 +25,18 @@ updates:
     ignore:
       # The image must have the version of Kafka in pom.xml.
       - dependency-name: apache/kafka
+
+  - package-ecosystem: docker
+    directory: /deploy/docker
+    schedule:
+      interval: weekly
+    ignore:
       # A new major version of PostgreSQL cannot open an existing volume.
-      - dependency-name: postgis/postgis
+      - dependency-name: postgres
         update-types: ["version-update:semver-major"]
+      # The images use the oldest Java that we support.
+      - dependency-name: eclipse-temurin
+      - dependency-name: maven
 
   - package-ecosystem: npm
     directory: /tests/system/src/test/clients

@@ -44,7 +44,7 @@ jobs:
   publish:
     needs: [verify, full]
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     permissions:
       contents: write
       packages: write
@@ -57,6 +57,8 @@ jobs:
           distribution: temurin
           java-version: 17
       - uses: azure/setup-helm@v4
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
 
       # A registry accepts only names in lower case.
       - name: Choose the names
@@ -77,14 +79,17 @@ jobs:
           tar -xzf "$ASSETS/hereabouts-$VERSION.tar.gz" -C "$RUNNER_TEMP"
           "$RUNNER_TEMP/hereabouts-$VERSION/bin/hereabouts" demo --for 20s
 
-      - name: Build the image and start it as the chart does
+      - name: Build the image for each platform and start it as the chart does
         run: |
-          docker build --file deploy/docker/Dockerfile --target hereabouts --tag "$IMAGE:$VERSION" \
-            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
-            --label "org.opencontainers.image.revision=$GITHUB_SHA" \
-            --label "org.opencontainers.image.version=$VERSION" .
-          docker run --rm --read-only --tmpfs /tmp:exec --cap-drop ALL "$IMAGE:$VERSION" --version \
-            | grep -Fx "hereabouts $VERSION"
+          for arch in amd64 arm64; do
+            docker buildx build --load --platform "linux/$arch" --file deploy/docker/Dockerfile --target hereabouts \
+              --tag "$IMAGE:$VERSION-$arch" \
+              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+              --label "org.opencontainers.image.revision=$GITHUB_SHA" \
+              --label "org.opencontainers.image.version=$VERSION" .
+            docker run --rm --platform "linux/$arch" --read-only --tmpfs /tmp:exec --cap-drop ALL \
+              "$IMAGE:$VERSION-$arch" --version | grep -Fx "hereabouts $VERSION"
+          done
 
       - name: Package the chart with the name of the image
         run: |
@@ -112,7 +117,9 @@ jobs:
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$IMAGE:$VERSION"
+          docker push "$IMAGE:$VERSION-amd64"
+          docker push "$IMAGE:$VERSION-arm64"
+          docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE:$VERSION-amd64" "$IMAGE:$VERSION-arm64"
           helm push "$RUNNER_TEMP/hereabouts-$VERSION.tgz" "$CHARTS"
           prerelease=false
           [[ $VERSION != *-* ]] || prerelease=true

@@ -59,7 +59,7 @@ jobs:
 
   docker:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -68,6 +68,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: ./verify docker
+      - run: sudo apt-get update && sudo apt-get install -y mosquitto
       - run: deploy/docker/try
 
   helm:

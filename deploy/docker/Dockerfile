@@ -1,21 +1,32 @@
 # Builds two images. The target 'hereabouts' contains the hereabouts command, which runs every kind of server. The
 # target 'cli' adds GDAL, which 'world import' needs for some file formats. BuildKit is not required.
 
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-17-noble AS poms
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -T 2 -Dquick -pl cli -am package \
+RUN find . ! -type d ! -name pom.xml -delete && find . -type d -empty -delete
+
+# The jars are the same for every platform, so Maven never runs in an emulator.
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-17-noble AS build
+# A build without sources downloads the dependencies. Docker reuses this layer until a POM changes.
+COPY --from=poms /src /poms
+RUN cd /poms && mkdir -p schemas/src/main/avro && mvn -B -T 2 -Dquick -Dassembly.skipAssembly -pl cli -am package
+WORKDIR /src
+COPY . .
+RUN mvn -B -T 2 -Dquick -pl cli -am package \
     && java deploy/TrimRocksDb.java cli/target/quick/hereabouts/lib
 
-FROM eclipse-temurin:17-jre AS hereabouts
+FROM eclipse-temurin:17-jre-noble AS hereabouts
 RUN groupadd --system --gid 10001 hereabouts \
     && useradd --system --uid 10001 --gid 10001 --home-dir /var/lib/hereabouts --create-home hereabouts
 # docker-compose.yml runs the edges as user 10000. A new volume gets the owner of its mount point, which is set here.
-RUN install -d -o 10000 -g 0 /var/lib/hereabouts-edges
+RUN install -d -o 10000 -g 0 /var/lib/hereabouts-edges \
+    && install -d -o 10001 -g 10001 -m 700 /var/lib/hereabouts-secrets
 COPY --from=build /src/cli/target/quick/hereabouts /opt/hereabouts
-COPY deploy/docker/health deploy/docker/with-edge-id /opt/hereabouts/
-# The first run creates the class data sharing archive, so that containers start faster.
-RUN /opt/hereabouts/bin/hereabouts --version
+COPY deploy/docker/as-owner deploy/docker/health deploy/docker/with-edge-id /opt/hereabouts/
+# The scripts have the permissions of the checkout. The first run creates the class data sharing archive, so that
+# containers start faster.
+RUN cd /opt/hereabouts && chmod 755 as-owner health with-edge-id && bin/hereabouts --version
 # Kubernetes can verify that a user is not root only if the user is given as a number.
 USER 10001:10001
 WORKDIR /var/lib/hereabouts
@@ -33,4 +44,4 @@ USER root
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends gdal-bin \
     && rm -rf /var/lib/apt/lists/*
-USER 10001:10001
+ENTRYPOINT ["/opt/hereabouts/as-owner", "/opt/hereabouts/bin/hereabouts"]

@@ -138,6 +138,12 @@ services:
   console: *server
   cli: *client
 
+  tar:
+    volumes:
+      - kafka-1-data:/volumes/kafka-1
+      - kafka-2-data:/volumes/kafka-2
+      - kafka-3-data:/volumes/kafka-3
+
 volumes:
   kafka-1-data:
   kafka-2-data:

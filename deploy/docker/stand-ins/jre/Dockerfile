@@ -1,4 +1,4 @@
-# A stand-in for eclipse-temurin:17-jre (see deploy/docker/try): Debian's Java runtime.
+# A stand-in for eclipse-temurin:17-jre-noble (see deploy/docker/try): Debian's Java runtime.
 FROM debian:bookworm-slim
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jre-headless \

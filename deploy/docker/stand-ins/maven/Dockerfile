@@ -1,4 +1,4 @@
-# A stand-in for maven:3.9-eclipse-temurin-17 (see deploy/docker/try): Debian's Maven with a copy of this machine's
+# A stand-in for maven:3.9-eclipse-temurin-17-noble (see deploy/docker/try): Debian's Maven with a copy of this machine's
 # local Maven repository.
 FROM debian:bookworm-slim
 RUN apt-get update \

@@ -7,27 +7,119 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.utils.AppInfoParser;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 class ComposeFilesTest {
 
+    static final String BASE = "../../docker-compose.yml";
+    static final String SECURE = "../../deploy/docker/secure.yml";
+    private static final String CLUSTER = "../../deploy/docker/cluster.yml";
+
     @ParameterizedTest
-    @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
+    @ValueSource(strings = {BASE, CLUSTER})
     void shouldPublishOnlyMqttBeyondLoopback(String file) throws IOException {
         assertThat(services(file)
                         .propertyStream()
-                        .filter(service -> !service.getKey().equals("haproxy"))
                         .flatMap(service -> service.getValue().path("ports").valueStream())
                         .map(JsonNode::asText))
                 .isNotEmpty()
-                .allMatch(port -> port.startsWith("127.0.0.1:"));
+                .allMatch(port -> port.matches("127\\.0\\.0\\.1:.*|\\$\\{BIND_ADDRESS:-127.0.0.1}:.*:(1883|8000)"));
+    }
+
+    @Test
+    void shouldPublishOnlyTlsPortsOfTheSecuredServers() throws IOException {
+        JsonNode secure = services(SECURE);
+
+        assertThat(services(BASE).properties())
+                .filteredOn(service -> service.getValue().has("ports"))
+                .extracting(Map.Entry::getKey)
+                .containsOnly("haproxy", "kafka", "prometheus", "grafana");
+        assertThat(secure.at("/haproxy/scale").asText()).isEqualTo("0");
+        assertThat(secure.findValues("ports").stream().flatMap(JsonNode::valueStream))
+                .map(port -> port.asText().replaceFirst(".*:", ""))
+                .hasSize(3)
+                .allSatisfy(port -> assertThat(Path.of("../../deploy/docker/haproxy.cfg"))
+                        .content()
+                        .contains("bind :" + port + " ssl "));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"../../docker-compose.yml", "../../deploy/docker/cluster.yml"})
+    @ValueSource(strings = {"edge", "console"})
+    void shouldMountTheDirectoryOfTheSecurityFile(String server) throws IOException {
+        JsonNode service = services(SECURE).path(server);
+        Path file = Path.of(service.at("/environment/HEREABOUTS_SECURITY_FILE").asText());
+
+        assertThat(texts(service.path("volumes"))).containsExactly("./security:" + file.getParent() + ":ro,z");
+        assertThat(service.path("group_add")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, SECURE, CLUSTER})
+    void shouldMountNoFileOfTheCheckoutAndSatisfySelinux(String file) throws IOException {
+        for (JsonNode service : services(file)) {
+            boolean isUnconfined = texts(service.path("security_opt")).contains("label=disable");
+            assertThat(texts(service.path("volumes")))
+                    .filteredOn(volume -> volume.matches("[./$].*"))
+                    .noneMatch(mount -> mount.contains("deploy/"))
+                    .allMatch(mount -> isUnconfined || mount.endsWith(",z"));
+        }
+    }
+
+    @Test
+    void shouldShareTheSecretsOfWebhooksAndLetOnlyTheConsoleWriteThem() throws IOException {
+        JsonNode services = services(BASE);
+        String setting = "/environment/HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY";
+        String directory = services.at("/console" + setting).asText();
+
+        assertThat(services.at("/tracker" + setting).asText()).isEqualTo(directory);
+        assertThat(texts(services.at("/console/volumes"))).contains("webhook-secrets:" + directory);
+        assertThat(texts(services.at("/tracker/volumes"))).contains("webhook-secrets:" + directory + ":ro");
+        assertThat(Path.of("../../deploy/docker/Dockerfile")).content().contains("10001 -m 700 " + directory);
+    }
+
+    @Test
+    void shouldTellTheClientsWhereTheServersAreAndPassTheirLogins() throws IOException {
+        JsonNode cli = services(BASE).at("/cli/environment");
+
+        assertThat(cli.path("HEREABOUTS_MQTT_HOST").asText()).isEqualTo("haproxy");
+        assertThat(texts(services(SECURE).at("/haproxy-tls/networks/default/aliases")))
+                .contains("haproxy");
+        assertThat(cli.path("HEREABOUTS_CONSOLE_URL").asText()).isEqualTo("http://console:8080");
+        for (JsonNode client : List.of(cli, services(SECURE).at("/source/environment"))) {
+            assertThat(client.fieldNames())
+                    .toIterable()
+                    .contains("HEREABOUTS_MQTT_USERNAME", "HEREABOUTS_MQTT_PASSWORD");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, CLUSTER})
+    void shouldBackUpEveryVolumeThatCannotBeMadeAgain(String file) throws IOException {
+        List<String> saved = new ArrayList<>(List.of("prometheus-data", "kafka-keys", "kafka-client"));
+        texts(services(file).at("/tar/volumes")).forEach(mount -> saved.add(mount.replaceFirst(":/volumes/.*", "")));
+
+        assertThat(read(file).path("volumes").fieldNames()).toIterable().isSubsetOf(saved);
+    }
+
+    @Test
+    void shouldKeepTheMajorVersionOfPostgresqlAndPinTheDistributions() {
+        assertThat(Path.of("../../deploy/docker/postgis.Dockerfile"))
+                .content()
+                .containsPattern("(?m)^FROM postgres:16-[a-z]+$");
+        assertThat(Path.of("../../deploy/docker/Dockerfile"))
+                .content()
+                .doesNotContainPattern("temurin[:-]17(-jre)?\\s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, CLUSTER})
     void shouldRunTheTestedVersionOfKafka(String file) throws IOException {
         assertThat(services(file))
                 .filteredOn(service -> service.path("environment").has("KAFKA_NODE_ID"))
@@ -41,17 +133,21 @@ class ComposeFilesTest {
     void shouldDependOnEveryBrokerSoThatKafkaStopsLast(String server) throws IOException {
         String dependencies = "/" + server + "/depends_on";
 
-        assertThat(services("../../docker-compose.yml").at(dependencies).fieldNames())
-                .toIterable()
-                .contains("kafka");
-        assertThat(services("../../deploy/docker/cluster.yml").at(dependencies).fieldNames())
-                .toIterable()
-                .contains("kafka-2", "kafka-3");
+        assertThat(services(BASE).at(dependencies).fieldNames()).toIterable().contains("kafka");
+        assertThat(services(CLUSTER).at(dependencies).fieldNames()).toIterable().contains("kafka-2", "kafka-3");
     }
 
-    private static JsonNode services(String file) throws IOException {
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
+
+    static JsonNode services(String file) throws IOException {
+        return read(file).path("services");
+    }
+
+    private static JsonNode read(String file) throws IOException {
         // Jackson's YAML reader does not resolve anchors.
         Object compose = new Yaml().load(Files.readString(Path.of(file)));
-        return new ObjectMapper().valueToTree(compose).path("services");
+        return new ObjectMapper().valueToTree(compose);
     }
 }

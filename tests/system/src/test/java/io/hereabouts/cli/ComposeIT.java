@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.Wiring;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.yaml.snakeyaml.Yaml;
 
 /**
  * Runs the services of docker-compose.yml without Docker. Each service has the command and the environment of that
@@ -72,9 +70,7 @@ class ComposeIT {
         volume = directory.resolve("volume");
         idFile = Files.writeString(
                 Files.createDirectories(volume.resolve("1/hereabouts")).resolve("edge-id"), OLD_EDGE_ID);
-        // Jackson's YAML reader does not resolve anchors.
-        Object compose = new Yaml().load(Files.readString(ROOT.resolve("docker-compose.yml")));
-        services = new ObjectMapper().valueToTree(compose).path("services");
+        services = ComposeFilesTest.services(ComposeFilesTest.BASE);
         TestKafka kafka = started.add(TestKafka.shared());
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         dashboard = started.add(new HistoryDashboard(database));
@@ -246,6 +242,32 @@ class ComposeIT {
                 List.of("DELETE FROM history.messages", "TABLE history_data.messages", "TABLE hereabouts.entity")) {
             assertThatThrownBy(() -> dashboard.rows(sql)).hasMessageContaining("permission denied");
         }
+    }
+
+    @Test
+    void shouldRebuildTheIndexesOnceWhenTheCollationHasChanged() {
+        TestPostgis.Database server = TestPostgis.shared().newDatabase();
+        String name = server.name() + "_icu";
+        // The locale of the test server has no version, unlike that of the image.
+        server.sql("CREATE DATABASE " + name + " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en'");
+        String script = "--file=" + ROOT.resolve("deploy/docker/postgis-upgrade.sql");
+        try {
+            assertThat(psql(server, name, script)).isEmpty();
+            server.sql("UPDATE pg_database SET datcollversion = '1.0' WHERE datname = '" + name + "'");
+
+            assertThat(psql(server, name, script)).containsSubsequence("REINDEX", "ALTER DATABASE");
+            assertThat(psql(server, name, script)).isEmpty();
+        } finally {
+            server.sql("DROP DATABASE " + name + " WITH (FORCE)");
+        }
+    }
+
+    private static String psql(TestPostgis.Database server, String database, String option) {
+        String url = "postgresql://%s@%s:%d/%s".formatted(server.user(), server.host(), server.port(), database);
+        return Command.run(
+                        List.of("psql", "-X", "--set=ON_ERROR_STOP=1", option, url),
+                        Map.of("PGPASSWORD", server.password()))
+                .requireSuccess();
     }
 
     @Test

@@ -1,6 +1,11 @@
 package io.hereabouts.testkit.postgis;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
+import org.testcontainers.images.builder.ImageFromDockerfile;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 import org.testcontainers.utility.DockerImageName;
 
@@ -10,8 +15,8 @@ import org.testcontainers.utility.DockerImageName;
  */
 final class PostgisContainer {
 
-    /** The Docker image, which is the same as in docker-compose.yml. */
-    private static final String IMAGE = "postgis/postgis:16-3.4";
+    /** The image of docker-compose.yml, relative to the root of the checkout. */
+    private static final String DOCKERFILE = "deploy/docker/postgis.Dockerfile";
 
     /**
      * The size of the container's shared memory. PostgreSQL's parallel queries need more than Docker's default of 64
@@ -25,8 +30,16 @@ final class PostgisContainer {
         if (!DockerClientFactory.instance().isDockerAvailable()) {
             throw new PostgisMissingException("no Docker engine answers");
         }
+        Path dockerfile = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+                .map(directory -> directory.resolve(DOCKERFILE))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new PostgisMissingException("no parent directory contains " + DOCKERFILE));
+        String image = new ImageFromDockerfile("hereabouts-test-postgis", /* deleteOnExit= */ false)
+                .withDockerfile(dockerfile)
+                .get();
         PostgreSQLContainer container = new PostgreSQLContainer(
-                        DockerImageName.parse(IMAGE).asCompatibleSubstituteFor("postgres"))
+                        DockerImageName.parse(image).asCompatibleSubstituteFor("postgres"))
                 .withEnv("POSTGRES_INITDB_ARGS", "--locale=C.UTF-8")
                 .withSharedMemorySize(SHARED_MEMORY_BYTES)
                 .withCommand("postgres", "-c", "max_connections=300", "-c", "fsync=off");

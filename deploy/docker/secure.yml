@@ -1,0 +1,62 @@
+# Adds TLS and a security file to docker-compose.yml, and publishes MQTT and the console on all addresses. It needs the
+# files security/security.yaml, tls/server.crt and tls/server.key in the checkout. See "TLS and passwords" in
+# docs/guides/installation.md.
+
+x-secured: &secured
+  # The whole directory is mounted, because a container does not see that a mounted file was replaced.
+  volumes:
+    - ./security:/etc/hereabouts:ro,z
+  group_add:
+    - "${SECURITY_GROUP:?set it to the number of a group that may read the directory security, see id -g}"
+
+services:
+  # This service does not read these files. But a mount in this form makes 'up' fail with the name of a missing file.
+  topics:
+    volumes:
+      - {type: bind, source: ./security/security.yaml, target: /required/security.yaml, read_only: true}
+      - {type: bind, source: ./tls/server.crt, target: /required/server.crt, read_only: true}
+      - {type: bind, source: ./tls/server.key, target: /required/server.key, read_only: true}
+
+  edge:
+    <<: *secured
+    environment:
+      HEREABOUTS_SECURITY_FILE: /etc/hereabouts/security.yaml
+
+  console:
+    <<: *secured
+    environment:
+      HEREABOUTS_SECURITY_FILE: /etc/hereabouts/security.yaml
+      HEREABOUTS_CONSOLE_URL: https://${PUBLIC_HOST:?set it to the host name in your certificate}:${CONSOLE_PORT:-443}
+
+  # These variables are not those of the service 'cli', so that the source never gets an administrator's login.
+  source:
+    environment:
+      HEREABOUTS_MQTT_USERNAME: ${SOURCE_MQTT_USERNAME:-}
+      HEREABOUTS_MQTT_PASSWORD: ${SOURCE_MQTT_PASSWORD:-}
+
+  # This file cannot remove the plaintext ports of the service, so it replaces the service.
+  haproxy:
+    scale: 0
+
+  haproxy-tls:
+    image: hereabouts-haproxy-tls
+    build:
+      context: deploy/docker
+      dockerfile: haproxy.Dockerfile
+    # HAProxy reads the key as root, and then changes to the user 'haproxy'.
+    user: root
+    environment:
+      CERTIFICATE: /etc/tls/server.crt
+    ports:
+      - "${BIND_ADDRESS:-0.0.0.0}:${MQTT_PORT:-8883}:8883"
+      - "${BIND_ADDRESS:-0.0.0.0}:${WEBSOCKET_PORT:-8443}:8443"
+      - "${BIND_ADDRESS:-0.0.0.0}:${CONSOLE_PORT:-443}:4443"
+    volumes:
+      - ./tls:/etc/tls:ro,z
+    networks:
+      default:
+        aliases: [haproxy]
+    depends_on:
+      topics:
+        condition: service_completed_successfully
+    restart: unless-stopped

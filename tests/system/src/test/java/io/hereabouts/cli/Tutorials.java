@@ -1,0 +1,141 @@
+package io.hereabouts.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.system.Browser;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.openqa.selenium.Keys;
+
+/**
+ * Follows a tutorial on a running system, from its step 2 to its last step. The commands come from the page, and the
+ * steps in the console are repeated here.
+ */
+final class Tutorials implements AutoCloseable {
+
+    static final String CITY = "docs/tutorials/city.md";
+    static final String FLEET = "docs/tutorials/fleet.md";
+    static final String STEP_2 = "## 2. ";
+
+    private static final String STAGE_1_COLOR = "#db2777";
+    private static final String FORM = "dialog.sheet";
+
+    private final Browser browser = new Browser();
+    private final Path checkout;
+    private final String console;
+
+    Tutorials(Path checkout, String console) {
+        this.checkout = checkout;
+        this.console = console;
+    }
+
+    void city(Walkthrough reader) throws Exception {
+        openConsole();
+        importExample("city/exampleton.osm.pbf", 176);
+        importExample("city/sensors.csv", 12);
+        selectSensors();
+        browser.press("body", "Watch it live");
+        browser.sees("#live-status", "Subscribed");
+
+        reader.followUntil("## 5. Find the rush hour");
+        browser.sees("#live-figures", "96");
+        browser.sees("#messages", "sensor/101", "sensor/102", "sensor/103", "sensor/104");
+        assertThat(browser.text("#messages")).doesNotContain("sensor/109");
+        browser.press("#field", "speed");
+        browser.press("nav", "Build");
+        browser.press("aside .history", "Record sensor/#");
+        browser.press(FORM, "Save");
+        browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
+
+        reader.followUntil("## 6. Color the roads");
+        colorRoads();
+        assertNoErrors();
+    }
+
+    void fleet(Walkthrough reader) throws Exception {
+        openConsole();
+        importExample("sites.csv", 3);
+
+        reader.followUntil("## 4. Set up the alert");
+        acceptDevice();
+        saveAlert();
+        browser.press("nav", "Now");
+
+        reader.followUntil("## Clean up");
+        browser.sees("#now-events", "enter", "exit", "Hermannplatz bakery");
+        browser.press("#now-list", "van/8");
+        browser.press("#inspector", "Record van/#");
+        browser.press(FORM, "Save");
+        browser.sees("#inspector .chart[aria-label$='38, 42, 6, 0, 0, 35.']");
+        browser.sees("#inspector .visits", "Treptow warehouse", "14 min");
+        assertNoErrors();
+    }
+
+    @Override
+    public void close() {
+        browser.close();
+    }
+
+    private void openConsole() {
+        browser.follow(console);
+        browser.sees("#now-list", "No entity has published yet");
+    }
+
+    private void importExample(String file, int entities) throws IOException {
+        browser.drop(checkout.resolve("docs/examples").resolve(file));
+        browser.press("#import", "Import " + entities + " entities");
+        browser.press("#import", "Done");
+    }
+
+    private void selectSensors() {
+        browser.sees("#world-size", "188 entities");
+        browser.press("nav", "Build");
+        browser.press("#form", "Add stage");
+        browser.type("#stage-0 [placeholder^='Search for an entity']", "Old Town", Keys.ENTER);
+        browser.sees("#stage-0 .chip", "relation/1");
+        browser.type("#stage-0 [name=category]", "road/major", Keys.ENTER);
+        browser.sees("#stage-0", "2 entities");
+        browser.press("#form", "Add stage");
+        browser.type("#stage-1 [name=category]", "sensor", Keys.ENTER);
+        browser.press("#stage-1", "dwithin");
+        browser.type("#stage-1 [type=number]", "25");
+        browser.sees("#stage-1", "4 entities");
+        browser.seesOnMap(STAGE_1_COLOR);
+    }
+
+    private void colorRoads() {
+        browser.press("nav", "Now");
+        browser.type("#now-search", "Market Street");
+        browser.press("#now-places", "Market Streetroad");
+        browser.press("#inspector", "Add aggregate");
+        browser.type(FORM + " [name=members]", "sensor");
+        browser.press(FORM, "Any sensor");
+        browser.press(FORM, "mean");
+        browser.type(FORM + " [name=value]", "payload.speed", Keys.ENTER);
+        browser.sees("#inspector .reading", "Aggregate road", "speed", "52");
+        browser.sees("#inspector .members", "sensor/101", "sensor/102");
+    }
+
+    private void acceptDevice() {
+        browser.press("nav", "Now");
+        browser.press("#now-devices", "Set up the device");
+        browser.sees("#rules-list", "No rules yet");
+        browser.press("#unrecognized", "Accept");
+        browser.sees("#rules-list", "Reads the entity van/");
+    }
+
+    private void saveAlert() {
+        browser.press("#rules", "New rule");
+        browser.press("dialog[open]", "Arrivals at sites");
+        browser.type(FORM + " [name=geofences]", "site");
+        browser.press(FORM, "Any site");
+        browser.type(FORM + " [name=distance]", "50");
+        browser.press(FORM, "Save");
+        browser.sees("#rules-list", "arrivals", "50 m");
+    }
+
+    /** Allows a poll that times out on a busy machine, or asks for the progress of an import that has just ended. */
+    private void assertNoErrors() {
+        assertThat(browser.errors()).allMatch(error -> error.matches(".*(status of (429|503)|/api/uploads/.* 404).*"));
+    }
+}
