@@ -37,6 +37,9 @@ x-postgis-ready: &postgis-ready
   postgis-upgrade:
     condition: service_completed_successfully
 
+# This name lets a webhook or a source reach a server on the host.
+x-docker-host: &docker-host ["host.docker.internal:host-gateway"]
+
 x-psql: &psql
   image: hereabouts-postgis
   pull_policy: never
@@ -153,6 +156,7 @@ services:
       HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /var/lib/hereabouts-secrets
     volumes:
       - webhook-secrets:/var/lib/hereabouts-secrets:ro
+    extra_hosts: *docker-host
     stop_grace_period: 60s
     depends_on: *postgis-ready
     restart: unless-stopped
@@ -222,6 +226,7 @@ services:
       HEREABOUTS_SOURCE_PASSWORD: ${HEREABOUTS_SOURCE_PASSWORD:-}
       HEREABOUTS_HTTP_PORT: 9400
       HEREABOUTS_JAVA_OPTS: -Xmx256m
+    extra_hosts: *docker-host
     stop_grace_period: 20s
     depends_on:
       edge:

@@ -10,6 +10,7 @@ SELECT format('ALTER DATABASE %I REFRESH COLLATION VERSION', datname)
 FROM pg_database
 WHERE datcollversion <> pg_database_collation_actual_version(oid) \gexec
 
-SELECT 'SELECT postgis_extensions_upgrade()'
+-- The image of 3.0.0 has also created other extensions of PostGIS. They are unused, so they are left alone.
+SELECT 'ALTER EXTENSION postgis UPDATE'
 FROM pg_available_extensions
 WHERE name = 'postgis' AND installed_version <> default_version \gexec

@@ -1,5 +1,7 @@
 package io.hereabouts.cli;
 
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,12 +22,12 @@ final class DockerCheckout {
 
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** The script drops Compose's own progress lines, which the pages do not show. */
+    /** A function, because the image is built from the real script. It drops Compose's own progress lines. */
     private static final String CLI =
             """
-            #!/usr/bin/env bash
-            set -o pipefail
-            { docker compose run --rm -T cli "$@" 2>&1 >&3 | sed -uE '/^ *(Creating|Container) /d' >&2; } 3>&1
+            ./hereabouts() {
+                { docker compose run --rm -T cli "$@" 2>&1 >&3 | sed -uE '/^ *(Creating|Container) /d' >&2; } 3>&1
+            }
             """;
 
     final Path directory;
@@ -45,7 +47,9 @@ final class DockerCheckout {
                 """,
                 Path.of("../.."),
                 Map.of("COPY", directory.toString()));
-        Files.writeString(directory.resolve("hereabouts"), CLI);
+        // A new file outside of target would make Docker build the image again.
+        Path target = Files.createDirectory(directory.resolve("target"));
+        environment.put("BASH_ENV", Files.writeString(target.resolve("cli.sh"), CLI).toString());
         environment.put("COMPOSE_PROJECT_NAME", "hereabouts-test-" + mqttPort);
         environment.put("FILES", ".");
         environment.put("BIND_ADDRESS", "127.0.0.1");
@@ -59,6 +63,7 @@ final class DockerCheckout {
 
     /** Runs a script that must succeed, and returns its standard output. */
     String run(String script) throws IOException, InterruptedException {
+        System.out.println(LocalTime.now(ZoneOffset.UTC) + " $ " + script);
         try (ShellCommand command = new ShellCommand("umask 027; set -e\n" + script, directory, environment)) {
             assertThat(command.awaitExit()).as("%s", command).isZero();
             return command.standardOutput().strip();

@@ -79,8 +79,7 @@ class DockerRehearsalIT {
         checkSource();
         checkPrometheus();
 
-        Files.writeString(directory.resolve("rules.yaml"), "history: {traffic: {topic: 'traffic/+/speed'}}");
-        checkout.run("./hereabouts rules apply --force rules.yaml");
+        checkout.run("echo 'history: {traffic: {topic: traffic/+/speed}}' | ./hereabouts rules apply --force -");
         IntStream.rangeClosed(1, DEVICES).forEach(number -> devices.add(new Device("car-" + number)));
         // This device is offline until the backup has been restored.
         Device offline = new Device("car-100");
@@ -150,7 +149,7 @@ class DockerRehearsalIT {
     /** Sends the requests of the console's form for Slack. */
     private void checkWebhook() throws Exception {
         List<String> paths = new CopyOnWriteArrayList<>();
-        HttpServer slack = HttpServer.create(new InetSocketAddress(hostAddress(), 0), 0);
+        HttpServer slack = HttpServer.create(new InetSocketAddress(0), 0);
         slack.createContext("/", exchange -> {
             paths.add(exchange.getRequestURI().getPath());
             exchange.sendResponseHeaders(204, -1);
@@ -158,7 +157,7 @@ class DockerRehearsalIT {
         });
         slack.start();
         started.add(() -> slack.stop(0));
-        String url = "http://" + hostAddress() + ":" + slack.getAddress().getPort() + "/token";
+        String url = "http://host.docker.internal:" + slack.getAddress().getPort() + "/token";
         String file = new ObjectMapper()
                 .readTree(https("/api/rules/url-files", post("{\"url\": \"" + url + "\"}")))
                 .required("file")
@@ -174,9 +173,9 @@ class DockerRehearsalIT {
     private void checkSource() throws Exception {
         int port = Ports.free();
         Files.writeString(
-                checkout.directory.resolve("mosquitto.conf"),
+                checkout.directory.resolve("target/mosquitto.conf"),
                 "listener %1$d %2$s\nlistener %1$d 127.0.0.1\nallow_anonymous true\n".formatted(port, hostAddress()));
-        started.add(new ShellCommand("PATH=$PATH:/usr/sbin mosquitto -c mosquitto.conf", checkout.directory, Map.of()));
+        started.add(new ShellCommand("PATH=$PATH:/usr/sbin mosquitto -c target/mosquitto.conf", checkout.directory, Map.of()));
         checkout.run(
                 """
                 cat >>.env <<END
