@@ -10,12 +10,9 @@ x-secured: &secured
     - "${SECURITY_GROUP:?set it to the number of a group that may read the directory security, see id -g}"
 
 services:
-  # This service does not read these files. But a mount in this form makes 'up' fail with the name of a missing file.
+  # This service does not read these files. But as its secrets, they make 'up' fail with the name of a missing file.
   topics:
-    volumes:
-      - {type: bind, source: ./security/security.yaml, target: /required/security.yaml, read_only: true}
-      - {type: bind, source: ./tls/server.crt, target: /required/server.crt, read_only: true}
-      - {type: bind, source: ./tls/server.key, target: /required/server.key, read_only: true}
+    secrets: [security-file, certificate, key]
 
   edge:
     <<: *secured
@@ -60,3 +57,11 @@ services:
       topics:
         condition: service_completed_successfully
     restart: unless-stopped
+
+secrets:
+  security-file:
+    file: ./security/security.yaml
+  certificate:
+    file: ./tls/server.crt
+  key:
+    file: ./tls/server.key

@@ -1,7 +1,5 @@
 package io.hereabouts.cli;
 
-import java.time.LocalTime;
-import java.time.ZoneOffset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,8 @@ final class DockerCheckout {
                 Map.of("COPY", directory.toString()));
         // A new file outside of target would make Docker build the image again.
         Path target = Files.createDirectory(directory.resolve("target"));
-        environment.put("BASH_ENV", Files.writeString(target.resolve("cli.sh"), CLI).toString());
+        environment.put(
+                "BASH_ENV", Files.writeString(target.resolve("cli.sh"), CLI).toString());
         environment.put("COMPOSE_PROJECT_NAME", "hereabouts-test-" + mqttPort);
         environment.put("FILES", ".");
         environment.put("BIND_ADDRESS", "127.0.0.1");

@@ -173,14 +173,14 @@ class DockerRehearsalIT {
     private void checkSource() throws Exception {
         int port = Ports.free();
         Files.writeString(
-                checkout.directory.resolve("target/mosquitto.conf"),
-                "listener %1$d %2$s\nlistener %1$d 127.0.0.1\nallow_anonymous true\n".formatted(port, hostAddress()));
-        started.add(new ShellCommand("PATH=$PATH:/usr/sbin mosquitto -c target/mosquitto.conf", checkout.directory, Map.of()));
+                checkout.directory.resolve("target/mosquitto.conf"), "listener " + port + "\nallow_anonymous true\n");
+        started.add(new ShellCommand(
+                "PATH=$PATH:/usr/sbin mosquitto -c target/mosquitto.conf", checkout.directory, Map.of()));
         checkout.run(
                 """
                 cat >>.env <<END
                 COMPOSE_PROFILES=source
-                SOURCE_URL=mqtt://%s:%d
+                SOURCE_URL=mqtt://host.docker.internal:%d
                 SOURCE_TOPIC=traffic/car-200/other
                 SOURCE_ID=rehearsal
                 SOURCE_MQTT_USERNAME=admin
@@ -188,7 +188,7 @@ class DockerRehearsalIT {
                 END
                 docker compose up -d
                 """
-                        .formatted(hostAddress(), port));
+                        .formatted(port));
         checkout.awaitHealthy();
         try (MqttTestClient subscriber = client(ADMIN, "subscriber").connect();
                 MqttTestClient device = MqttTestClient.connected(port, "device")) {
