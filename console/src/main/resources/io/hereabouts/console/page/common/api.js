@@ -35,8 +35,8 @@ export class ApiError extends Error {
 export const statusOf = (error) => (error instanceof ApiError ? error.status : undefined);
 
 /**
- * Shows the login form if the login has ended, or if the console was restarted with a security file. The status 401 does
- * not prove that, because the console also passes on the refusals of the edges.
+ * Shows the login form if the login has ended, or if the console was restarted with a security file. The status 401
+ * does not prove that, because the console also passes on the refusals of the edges.
  */
 async function reloadIfLoggedOut() {
     if (session.secured && !session.authenticated) return;
