@@ -137,7 +137,8 @@ services:
   router:
     <<: *hereabouts
     command: router
-    scale: ${ROUTERS:-1}
+    deploy:
+      replicas: ${ROUTERS:-1}
     environment:
       <<: *settings
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx1g}
@@ -150,7 +151,8 @@ services:
   tracker:
     <<: *hereabouts
     command: tracker
-    scale: ${TRACKERS:-1}
+    deploy:
+      replicas: ${TRACKERS:-1}
     environment:
       <<: *world
       HEREABOUTS_WEBHOOKS_SECRETS_DIRECTORY: /var/lib/hereabouts-secrets
@@ -166,7 +168,8 @@ services:
     <<: *hereabouts
     entrypoint: ["/opt/hereabouts/with-edge-id", "/opt/hereabouts/bin/hereabouts"]
     command: edge
-    scale: ${EDGES:-1}
+    deploy:
+      replicas: ${EDGES:-1}
     environment:
       <<: *settings
       HEREABOUTS_MQTT_HOST: 0.0.0.0

@@ -16,11 +16,17 @@ services:
 
   edge:
     <<: *secured
+    networks:
+      default:
+        aliases: [secured-edge]
     environment:
       HEREABOUTS_SECURITY_FILE: /etc/hereabouts/security.yaml
 
   console:
     <<: *secured
+    networks:
+      default:
+        aliases: [secured-console]
     environment:
       HEREABOUTS_SECURITY_FILE: /etc/hereabouts/security.yaml
       HEREABOUTS_CONSOLE_URL: https://${PUBLIC_HOST:?set it to the host name in your certificate}:${CONSOLE_PORT:-443}
@@ -33,7 +39,8 @@ services:
 
   # This file cannot remove the plaintext ports of the service, so it replaces the service.
   haproxy:
-    scale: 0
+    deploy:
+      replicas: 0
 
   haproxy-tls:
     image: hereabouts-haproxy-tls
@@ -44,6 +51,9 @@ services:
     user: root
     environment:
       CERTIFICATE: /etc/tls/server.crt
+      # This container keeps running if you start the others without this file. It then finds no server by these names,
+      # and so cannot publish servers that have no security file.
+      ALIAS_PREFIX: secured-
     ports:
       - "${BIND_ADDRESS:-0.0.0.0}:${MQTT_PORT:-8883}:8883"
       - "${BIND_ADDRESS:-0.0.0.0}:${WEBSOCKET_PORT:-8443}:8443"

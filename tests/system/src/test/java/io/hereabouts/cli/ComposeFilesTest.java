@@ -41,13 +41,25 @@ class ComposeFilesTest {
                 .filteredOn(service -> service.getValue().has("ports"))
                 .extracting(Map.Entry::getKey)
                 .containsOnly("haproxy", "kafka", "prometheus", "grafana");
-        assertThat(secure.at("/haproxy/scale").asText()).isEqualTo("0");
+        assertThat(secure.at("/haproxy/deploy/replicas").asText()).isEqualTo("0");
         assertThat(secure.findValues("ports").stream().flatMap(JsonNode::valueStream))
                 .map(port -> port.asText().replaceFirst(".*:", ""))
                 .hasSize(3)
                 .allSatisfy(port -> assertThat(Path.of("../../deploy/docker/haproxy.cfg"))
                         .content()
                         .contains("bind :" + port + " ssl "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"edge", "console"})
+    void shouldLetTheTlsProxyFindOnlyServersThatHaveTheSecurityFile(String server) throws IOException {
+        String prefix =
+                services(SECURE).at("/haproxy-tls/environment/ALIAS_PREFIX").asText();
+
+        assertThat(prefix).isNotEmpty();
+        assertThat(texts(services(SECURE).at("/" + server + "/networks/default/aliases")))
+                .contains(prefix + server);
+        assertThat(Path.of("../../deploy/docker/haproxy.cfg")).content().contains("${ALIAS_PREFIX}" + server);
     }
 
     @ParameterizedTest

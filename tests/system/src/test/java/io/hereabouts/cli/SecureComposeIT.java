@@ -188,8 +188,8 @@ class SecureComposeIT {
         String config = Files.readString(Path.of("../../deploy/docker/haproxy.cfg"))
                 .replaceAll("(?m)^ +(user|group) haproxy$| resolvers docker init-addr none", "")
                 .replace("timeout client 30s", "timeout client 5s")
-                .replace("server-template edge 16 edge", "server edge 127.0.0.1")
-                .replace("console:8080", "127.0.0.1:8080")
+                .replace("server-template edge 16 \"${ALIAS_PREFIX}edge\"", "server edge 127.0.0.1")
+                .replace("\"${ALIAS_PREFIX}console:8080\"", "127.0.0.1:8080")
                 .replaceAll("(?m)^listen .*", "$0\n    tcp-request connection set-src ipv4(" + CLIENT + ")");
         config = Pattern.compile("(bind :|dst_port |int\\(|check port |127.0.0.1:)(\\d{4})\\b")
                 .matcher(config)
