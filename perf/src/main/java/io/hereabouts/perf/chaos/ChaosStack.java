@@ -116,6 +116,10 @@ final class ChaosStack implements AutoCloseable {
             this.kafka = keep(KafkaCluster.start(directory, layout.brokers(), layout.brokerSettings(), environment));
             kafka.startAll();
             settings.putAll(kafka.stackSettings());
+            if (layout.brokers() > 1) {
+                // A failover outlasts the default. Publishers would then resend at QoS 1, which may change the order.
+                settings.putIfAbsent("edge.publish-timeout", "30s");
+            }
             startAll(city, layout.withPostgis(), progress);
         } catch (IOException | GeneralSecurityException | ExecutionException | WorldUnavailableException e) {
             close();
