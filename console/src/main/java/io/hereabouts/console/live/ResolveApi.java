@@ -113,14 +113,10 @@ public final class ResolveApi {
             throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        return describe(descriptor, filters.check(descriptor, positionsFor(request.caller())));
-    }
-
-    private PositionSource positionsFor(Caller caller) {
-        return entity -> {
-            caller.requireStateOf(entity);
+        return describe(descriptor, filters.check(descriptor, entity -> {
+            request.caller().requireStateOf(entity);
             return positions.of(entity);
-        };
+        }));
     }
 
     private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
@@ -193,7 +189,9 @@ public final class ResolveApi {
             filters.check(valid.descriptor().get(), entity -> Optional.empty());
         }
         if (readsWorld && fence instanceof Geofence.AroundEntity around) {
-            fence = filters.check(around, positionsFor(request.caller()))
+            boolean isReadable =
+                    request.caller().state().contains(around.entity().value());
+            fence = filters.check(around, isReadable ? positions : PositionSource.NONE)
                     .map(around::at)
                     .orElse(null);
         }
