@@ -22,7 +22,7 @@ final class VisibleStates implements EntityStates {
 
     /**
      * The number of visible rows up to which a spatial search builds an index of its own. The search for a few rows
-     * would otherwise visit all rows of the table.
+     * would otherwise visit all rows of the table: 120 ms instead of 1 ms for 20 rows among 300,000.
      */
     private static final int MAX_OWN_INDEX = 2_000;
 

@@ -67,8 +67,9 @@ record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
     }
 
     /**
-     * Returns the visible entities that have events. Returns null if there are so many that one query for all of them
-     * is cheaper than a query for each.
+     * Returns the entities in the scope that have events, so that each gets a query of its own. One query for all of
+     * them would sort all their events, which took four times as long for 100 entities with 200,000 events in SQLite.
+     * Returns null if the reader is not limited, asks for one entity, or has too many entities.
      */
     private @Nullable List<String> fewEntities() throws SQLException {
         if (scope.isAll() || events.entity() != null) {

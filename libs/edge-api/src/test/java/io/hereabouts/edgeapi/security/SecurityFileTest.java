@@ -88,6 +88,7 @@ class SecurityFileTest {
                     """
                     read-state | {entities: ['van/${clientid}']} | a client can choose freely
                     read-state | {entities: ['van/${username}*']} | has '*' after a variable
+                    read-state | {entities: ['van/${username}-*']} | users with longer names
                     read-state | {entities: []} | expected a list of strings
                     read-state | {categories: [van]} | readable.entities: is missing
                     read-state | null | to allow all entities, remove the key
