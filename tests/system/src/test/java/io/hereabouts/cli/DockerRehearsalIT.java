@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,13 @@ class DockerRehearsalIT {
     private DockerCheckout checkout;
     private TrustManagerFactory trust;
 
+    @BeforeEach
+    void copyCheckoutAndCreateCertificate(@TempDir Path directory) throws Exception {
+        checkout = new DockerCheckout(directory);
+        checkout.run(block(INSTALLATION, "### TLS and passwords", "sh", 0));
+        trust = PemFiles.trust("certificate", checkout.directory.resolve("tls/server.crt"));
+    }
+
     @AfterEach
     void down() throws Exception {
         started.close();
@@ -71,8 +79,7 @@ class DockerRehearsalIT {
     }
 
     @Test
-    void shouldDeliverEveryAcknowledgedReadingWhileTheSystemIsOperated(@TempDir Path directory) throws Exception {
-        checkout = new DockerCheckout(directory);
+    void shouldDeliverEveryAcknowledgedReadingWhileTheSystemIsOperated() throws Exception {
         install();
         checkConsole();
         checkWebhook();
@@ -106,8 +113,6 @@ class DockerRehearsalIT {
     }
 
     private void install() throws Exception {
-        checkout.run(block(INSTALLATION, "### TLS and passwords", "sh", 0));
-        trust = PemFiles.trust("certificate", checkout.directory.resolve("tls/server.crt"));
         String hash = checkout.run("echo secret | ./hereabouts password | tail -n 1");
         checkout.run(block(SECURITY, "## Passwords for a fleet", "", 0).replace("devices.", "security/devices."));
         checkout.read("secrets.txt").lines().map(line -> line.split(":", 2)).forEach(p -> passwords.put(p[0], p[1]));

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -99,7 +100,7 @@ class SecureComposeIT {
                 Component.Kind.EDGE,
                 Settings.load(Optional.empty(), settings, environment("edge")),
                 System.err::println));
-        await().atMost(TIMEOUT).until(() -> new Http(frontends.get("9400")).status("/health/ready") == 200);
+        await().atMost(TIMEOUT).until(() -> new Http(frontend("9400")).status("/health/ready") == 200);
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(console.output()).contains("console ready"));
     }
 
@@ -130,7 +131,7 @@ class SecureComposeIT {
 
     @Test
     void shouldLogInOverHttpsAndIgnoreAForgedAddress() {
-        String origin = "-HOrigin: https://localhost:" + frontends.get("4443");
+        String origin = "-HOrigin: https://localhost:" + frontend("4443");
         assertThat(https("/api/session", "-i", origin, "-d{\"user\": \"admin\", \"password\": \"secret\"}"))
                 .contains("; Secure", "\"authenticated\":true");
 
@@ -160,7 +161,7 @@ class SecureComposeIT {
                         .configure(client -> client.identifier("idle"))
                         .build()
                         .connect();
-                Socket stalled = new Socket(InetAddress.getLoopbackAddress(), frontends.get("8883"))) {
+                Socket stalled = new Socket(InetAddress.getLoopbackAddress(), frontend("8883"))) {
             stalled.setSoTimeout((int) TIMEOUT.toMillis());
 
             assertThat(stalled.getInputStream().read()).isEqualTo(-1);
@@ -214,7 +215,7 @@ class SecureComposeIT {
                     value.asText()
                             .replace("/etc/hereabouts", directory.toString())
                             .replaceAll("\\$\\{PUBLIC_HOST.*?}", "localhost")
-                            .replaceAll("\\$\\{CONSOLE_PORT.*?}", String.valueOf(frontends.get("4443")))
+                            .replaceAll("\\$\\{CONSOLE_PORT.*?}", String.valueOf(frontend("4443")))
                             .replaceAll("\\$\\{\\w+:-(.*?)}", "$1")));
         }
         return variables;
@@ -225,7 +226,7 @@ class SecureComposeIT {
     }
 
     private MqttTestClient.Builder client(String port, String user) {
-        return MqttTestClient.builder(frontends.get(port), user)
+        return MqttTestClient.builder(frontend(port), user)
                 .credentials(user, "secret")
                 .configure(client -> client.sslConfig()
                         .trustManagerFactory(PemFiles.trust("certificate", certificate))
@@ -235,7 +236,12 @@ class SecureComposeIT {
     private String https(String path, String... options) {
         List<String> command = new ArrayList<>(List.of("curl", "-sS", "--cacert", certificate.toString()));
         command.addAll(List.of(options));
-        command.add("https://localhost:" + frontends.get("4443") + path);
+        command.add("https://localhost:" + frontend("4443") + path);
         return Command.run(command).requireSuccess();
+    }
+
+    /** Returns the free port that stands for a port of HAProxy's configuration. */
+    private int frontend(String configured) {
+        return Objects.requireNonNull(frontends.get(configured), configured);
     }
 }
