@@ -73,7 +73,7 @@ public final class Connections implements AutoCloseable {
     /** The threads that parse wills and subscriptions. On an event loop, that work would delay other clients. */
     private final ExecutorService parsers;
 
-    /** The threads that split lists. They are not the parsers, so that a long list does not delay a CONNECT. */
+    /** The threads that read lists and large payloads. They are not the parsers, which a CONNECT waits for. */
     private final ExecutorService splitters;
 
     private final DerivedPublications derived;
@@ -327,12 +327,17 @@ public final class Connections implements AutoCloseable {
             location.recordEntity(will.key());
         }
         var quota = new PublishQuota(openQuota(client), config.names());
+        var readAhead = new RuleReadAhead(
+                message -> reader.matchRule(client, message),
+                new PublishQuota(openQuota(client), config.names()),
+                splitters);
         var publisher = publishing.backpressure().open(client.chargedUser());
         PublishIntake publishes = new InboundPublishes(
                 client,
                 transport,
                 publisher,
                 reader,
+                readAhead,
                 publishing,
                 received,
                 location,

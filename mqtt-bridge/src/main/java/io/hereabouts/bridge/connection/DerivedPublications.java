@@ -38,9 +38,6 @@ final class DerivedPublications {
     /** The memory limit for all messages that are being worked on, and for their derived publications. */
     private static final long MAX_BYTES = 64L << 20;
 
-    /** The size of the largest payload that is read on an event loop. */
-    private static final int MAX_INLINE_BYTES = 16 << 10;
-
     /** The estimated memory of a waiting message, in addition to its content. */
     private static final int WAITING_BYTES = 512;
 
@@ -103,7 +100,9 @@ final class DerivedPublications {
         Job job = new Job(client, transport, message, rule, quota, publisher, writer);
         if (job.reserveMemory(WAITING_BYTES + message.payload().remaining() + job.propertyBytes)) {
             job.runOn(
-                    rule.splits() || message.payload().remaining() > MAX_INLINE_BYTES ? pool : Runnable::run,
+                    rule.splits() || message.payload().remaining() > RuleReadAhead.MAX_INLINE_BYTES
+                            ? pool
+                            : Runnable::run,
                     job::derive);
         }
         return new Progress(job.sent, job.stored);

@@ -45,6 +45,7 @@ final class InboundPublishes implements PublishIntake {
 
     private final Client client;
     private final PublicationReader reader;
+    private final RuleReadAhead readAhead;
     private final Publishing publishing;
     private final ReceivedPublishes received;
     private final ConnectionLocation location;
@@ -73,6 +74,7 @@ final class InboundPublishes implements PublishIntake {
             Transport transport,
             Backpressure.Publisher publisher,
             PublicationReader reader,
+            RuleReadAhead readAhead,
             Publishing publishing,
             ReceivedPublishes received,
             ConnectionLocation location,
@@ -85,6 +87,7 @@ final class InboundPublishes implements PublishIntake {
         this.publisher = publisher;
         this.additions = publishing.backpressure().open(client.chargedUser());
         this.reader = reader;
+        this.readAhead = readAhead;
         this.publishing = publishing;
         this.received = received;
         this.location = location;
@@ -95,9 +98,15 @@ final class InboundPublishes implements PublishIntake {
     }
 
     @Override
+    public CompletableFuture<Void> prepare(ApplicationMessage message) {
+        return readAhead.start(message);
+    }
+
+    @Override
     public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
+        PublishRule.Match rule = readAhead.takeRule(message);
         if (sent.isDone()) {
-            Progress progress = process(packetId, message);
+            Progress progress = process(packetId, message, rule);
             sent = progress.sent();
             CompletableFuture<Void> ready = sent.isDone() ? replayPermit : sent.thenCompose(done -> replayPermit);
             if (!ready.isDone()) {
@@ -110,7 +119,7 @@ final class InboundPublishes implements PublishIntake {
         if (message.qos() == 2) {
             return closed();
         }
-        CompletableFuture<Progress> later = sent.thenApply(done -> process(packetId, message));
+        CompletableFuture<Progress> later = sent.thenApply(done -> process(packetId, message, rule));
         sent = later.thenCompose(Progress::sent);
         return later.thenCompose(Progress::stored);
     }
@@ -120,7 +129,7 @@ final class InboundPublishes implements PublishIntake {
         return sent;
     }
 
-    private Progress process(int packetId, ApplicationMessage message) {
+    private Progress process(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule) {
         try {
             if (message.topic().startsWith(BRIDGE_STATE)) {
                 return new Progress(DONE, DONE);
@@ -129,7 +138,6 @@ final class InboundPublishes implements PublishIntake {
             if (message.topic().equals(ConnectionLocation.TOPIC)) {
                 return new Progress(DONE, earlier.isPresent() ? earlier.get() : reportLocation(message));
             }
-            PublishRule.Match rule = reader.matchRule(client, message);
             Progress own = earlier.isPresent() ? new Progress(DONE, earlier.get()) : publish(packetId, message, rule);
             // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
             return rule == null || !rule.derives()

@@ -10,6 +10,14 @@ import java.util.concurrent.CompletableFuture;
 public interface PublishIntake {
 
     /**
+     * Starts the slow part of the work on the next PUBLISH on another thread, unless it has already begun. The caller
+     * should wait for the result before it calls {@link #received}, which otherwise does that work itself.
+     */
+    default CompletableFuture<Void> prepare(ApplicationMessage message) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Processes a PUBLISH.
      *
      * @param packetId ignored at QoS 0

@@ -74,6 +74,16 @@ final class IncomingPublishes {
         }
     }
 
+    /** Returns whether the next PUBLISH must wait until its payload has been read. If so, {@code retry} runs then. */
+    boolean delays(Inbound.Publish publish, Runnable retry) {
+        CompletableFuture<Void> prepared = intake.prepare(publish.message());
+        if (prepared.isDone()) {
+            return false;
+        }
+        var unused = prepared.whenComplete((done, failure) -> writer.executeIfOpen(retry));
+        return true;
+    }
+
     void receive(Inbound.Publish publish) {
         if (ignoresPublishes) {
             drop(publish);

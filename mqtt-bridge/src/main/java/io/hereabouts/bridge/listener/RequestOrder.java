@@ -12,8 +12,8 @@ import java.util.Deque;
  * <p>Consecutive SUBSCRIBE or UNSUBSCRIBE packets are passed on without waiting, so that they share commits to Kafka.
  * Until they are answered, the client's other requests are held back. For example, a client that subscribes and then
  * publishes without waiting for the SUBACK receives its own message. Requests also wait behind a PUBLISH that
- * {@link Backpressure} or {@link PublishRate} delays. PINGREQ packets and acknowledgements are not requests, and
- * overtake the waiting ones. Confined to the connection's event loop.
+ * {@link Backpressure} or {@link PublishRate} delays, or whose large payload is being read. PINGREQ packets and
+ * acknowledgements are not requests, and overtake the waiting ones. Confined to the connection's event loop.
  */
 final class RequestOrder {
 
@@ -110,7 +110,8 @@ final class RequestOrder {
             return unansweredType.isInstance(request) && unansweredBytes < MAX_UNANSWERED_BYTES;
         }
         if (request instanceof Inbound.Publish publish
-                && rate.delays(publish.packetBytes(), () -> writer.executeIfOpen(this::processHeld))) {
+                && (rate.delays(publish.packetBytes(), () -> writer.executeIfOpen(this::processHeld))
+                        || publishes.delays(publish, this::processHeld))) {
             return false;
         }
         if (request instanceof Inbound.Publish && !awaitsTurn && !publisher.tryAcquire(request.bytes())) {

@@ -67,6 +67,7 @@ class DerivedPublicationsIT {
                 time: item.t
                 fields: {t: item.t}
               - {topic: 'air/{id}', to: 'readings/{id}', entity: 'air/{id}', fields: {pm10: double(text)}}
+              - {topic: 'readings/large', entity: '{payload.id}'}
               - {topic: 'bikes/#', to: 'readings/again', entity: air/again}
             """;
 
@@ -162,6 +163,38 @@ class DerivedPublicationsIT {
                 IntStream.range(0, 20)
                         .mapToObj(DerivedPublicationsIT::payloadAt)
                         .toArray(String[]::new));
+    }
+
+    @Test
+    void shouldKeepTheOrderOfLargeAndSmallMessagesThatARuleWithoutToReads() throws Exception {
+        MqttTestClient readings = subscriber("readings/large");
+        List<String> lines = IntStream.range(0, 20)
+                .mapToObj(second -> " ".repeat(second % 2 * 20_000) + fix("bike/a", second))
+                .toList();
+        Path file = Files.write(directory.resolve("lines"), lines);
+
+        Command.run(List.of("sh", "-c", "mosquitto_pub -t readings/large -l -p " + stack.mqttPort() + " < " + file))
+                .requireSuccess();
+
+        awaitPayloads(readings, lines.toArray(String[]::new));
+        assertThat(readings.received())
+                .flatMap(message -> propertyValues(message, "entity"))
+                .hasSize(20)
+                .containsOnly("bike/a");
+    }
+
+    @Test
+    void shouldRefuseALargeMessageAboutAForbiddenEntityAndGoOn() {
+        MqttTestClient device = client();
+        String padding = " ".repeat(20_000);
+
+        assertThat(device.publishAsync("readings/large", 1, padding + fix("tram/1", 0))
+                        .join()
+                        .code())
+                .isEqualTo(0x87);
+        device.publish("readings/large", MqttQos.EXACTLY_ONCE, padding + fix("bike/1", 0));
+
+        assertThat(publicationsInKafka()).isOne();
     }
 
     @Test

@@ -63,10 +63,11 @@ public final class PublishRule {
         return index < 0 || levels.get(index).equals(value);
     }
 
-    /** A rule and one message that it matches. Each method evaluates the rule anew. Immutable. */
+    /** A rule and one message that it matches. Thread-safe. */
     public final class Match {
         private final DeviceMessage message;
         private final List<String> levels;
+        private volatile @Nullable Metadata metadata;
 
         private Match(DeviceMessage message, List<String> levels) {
             this.message = message;
@@ -103,9 +104,17 @@ public final class PublishRule {
             return locatesClient;
         }
 
-        /** Returns what the rule adds to the message itself, which is nothing if the rule {@link #derives}. */
+        /**
+         * Returns what the rule adds to the message itself, which is nothing if the rule {@link #derives}. Only the
+         * first call reads the payload.
+         */
         public Metadata metadata() {
-            return derives() ? Metadata.NONE : mapping.metadata(message, levels);
+            Metadata read = metadata;
+            if (read == null) {
+                read = derives() ? Metadata.NONE : mapping.metadata(message, levels);
+                metadata = read;
+            }
+            return read;
         }
 
         /** Returns the derived publications. The rule must be one that {@link #derives}. */
