@@ -28,10 +28,14 @@ import org.jspecify.annotations.Nullable;
 public record Report(
         String entity, Reading reading, @Nullable Fix fix, long appendedAt, boolean isWill, boolean isForAlarms) {
 
+    /** Topic names are limited because the state keeps them, and each later message writes them again. */
+    private static final int MAX_TOPIC_CHARS = 1_024;
+
     /**
      * Decodes a record of the Kafka topic {@code publications}.
      *
-     * @throws UndecodableException if the key is not an entity id, or the value is not a valid publication
+     * @throws UndecodableException if the key is not an entity id, if the value is not a valid publication, or if
+     *     the topic name is too long for the state
      */
     public static Report decode(byte[] key, byte[] value, Headers headers, long appendedAt, UserPropertyNames names)
             throws UndecodableException {
@@ -40,13 +44,17 @@ public record Report(
             Publication publication = Framing.decode(value, Publication.class);
             var unused = TopicName.parse(publication.getTopic());
             Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
-            return new Report(
+            Report report = new Report(
                     entity,
                     Reading.of(publication, names, appendedAt),
                     fix,
                     appendedAt,
                     WillHeader.isIn(headers),
                     /* isForAlarms= */ true);
+            if (report.topic().length() > MAX_TOPIC_CHARS && report.changesState()) {
+                throw new UndecodableException("the topic name has more than " + MAX_TOPIC_CHARS + " characters");
+            }
+            return report;
         } catch (IllegalArgumentException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));
         }

@@ -30,9 +30,6 @@ public final class SilenceTimers {
 
     private static final int MAX_TOPICS = 8;
 
-    /** The total length of the remembered topic names. A single name can be longer, and is then the only one. */
-    private static final int MAX_TOPIC_CHARS = 8_192;
-
     /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
     private static final long VERSION_2_MAX_LIVE_AGE = Duration.ofHours(1).toMillis();
 
@@ -178,13 +175,9 @@ public final class SilenceTimers {
     private void remember(LiveTopic heard) {
         topics.removeIf(known -> known.getTopic().equals(heard.getTopic()));
         topics.add(heard);
-        while (topics.size() > MAX_TOPICS || (topics.size() > 1 && topicChars() > MAX_TOPIC_CHARS)) {
+        if (topics.size() > MAX_TOPICS) {
             topics.remove(0);
         }
-    }
-
-    private int topicChars() {
-        return topics.stream().mapToInt(known -> known.getTopic().length()).sum();
     }
 
     /**

@@ -492,8 +492,11 @@ class AlarmsTest {
                 .hasSize(27);
         assertThat(send(speed(0))).hasSize(99);
 
+        tracker.change(ChangeSet.upsert(IntStream.range(100, 1_000)
+                .mapToObj(i -> site("school/" + i, "POINT (13.4 52.5)", Map.of("limit", "30")))
+                .toList()));
         after(50);
-        assertThat(send(speed(40).setTopic("fleet/" + "x".repeat(10_000)))).isEmpty();
+        assertThat(send(speed(40).setTopic("fleet/" + "x".repeat(1_000)))).isEmpty();
         assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
         assertThat(after(50)).as("the message is still a sign of life").isEmpty();
     }

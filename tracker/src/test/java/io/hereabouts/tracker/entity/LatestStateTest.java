@@ -253,28 +253,31 @@ class LatestStateTest {
 
     private void publishOnEightLongTopicNames(String entity) {
         for (int i = 0; i < 8; i++) {
-            tracker.publish(entity, tracker.fix(1, i).setTopic(i + "x".repeat(65_000)));
+            tracker.publish(entity, tracker.message(i + "x".repeat(1_023), "y".repeat(4_096)));
         }
     }
 
     @Test
-    void shouldFollowAnEntityWithEightOfTheLongestTopicNames() throws Exception {
+    void shouldKeepEightOfTheLongestTopicNamesButNoLongerOne() throws Exception {
         publishOnEightLongTopicNames("van/7");
+        tracker.publish("van/7", tracker.message("x".repeat(1_025), ""));
 
-        assertThat(tracker.deadLetterReasons()).isEmpty();
-        assertThat(van().getFix().getLat()).isEqualTo(7);
+        assertThat(tracker.deadLetterReasons()).containsExactly("undecodable");
+        assertThat(van().getPayloads())
+                .hasSize(8)
+                .allMatch(payload -> payload.getTopic().length() == 1_024);
     }
 
     @Test
     void shouldReadOnlyAFewLargeEntitiesIntoMemoryAtOnce() throws Exception {
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 150; i++) {
             publishOnEightLongTopicNames("gw/" + i);
         }
         tracker.readStateRecords();
 
         tracker.publish(new String(Keys.forgetPrefix(), UTF_8), tracker.message(TrackerTopics.FORGET, "gw/"));
 
-        assertThat(tracker.readStateRecords()).as("entities in the first page").isBetween(1, 9);
+        assertThat(tracker.readStateRecords()).as("entities in the first page").isBetween(1, 149);
         tracker.pass(Duration.ofSeconds(1));
         assertThat(tracker.states()).isEmpty();
     }
