@@ -13,15 +13,14 @@ record EntityPatternForm(Template template, boolean prefix) {
     /**
      * Parses a pattern such as {@code bus-7} or <code>${username}/*</code>.
      *
-     * @throws IllegalArgumentException if the pattern is empty, has an unknown variable, or has {@code *} directly
-     *     after a variable
+     * @throws IllegalArgumentException if the pattern is empty, has an unknown variable, or has no {@code /} between a
+     *     variable and {@code *}
      */
     static EntityPatternForm parse(String written) {
         EntityPattern pattern = EntityPattern.parse(written);
-        if (pattern.prefix() && pattern.text().endsWith("}")) {
+        if (pattern.prefix() && written.lastIndexOf('}') > written.lastIndexOf('/')) {
             throw new IllegalArgumentException(
-                    "has '*' after a variable, which would also match longer names of other clients; put '/'"
-                            + " between them");
+                    "has no '/' between a variable and '*', so it would also match longer names of other clients");
         }
         return new EntityPatternForm(GrantVariables.parse(pattern.text()), pattern.prefix());
     }

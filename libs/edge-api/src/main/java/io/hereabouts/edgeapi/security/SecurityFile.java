@@ -189,7 +189,7 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         List<EntityPatternForm> ids = readable.require("entities")
                 .limitSize("entities", MAX_READABLE)
-                .allParsed("entities", SecurityFile::readablePattern);
+                .allParsed("entities", EntityPatternForm::parse);
         if (ids.stream().anyMatch(each -> each.template().variables().contains("clientid"))) {
             readable.problem("entities", "has ${clientid}, which a client can choose freely; use ${username}");
         }
@@ -199,16 +199,6 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         readable.refuseUnknownKeys();
         return ids;
-    }
-
-    /** Refuses <code>${username}-*</code>, by which {@code acme} would read the entities of {@code acme-east}. */
-    private static EntityPatternForm readablePattern(String written) {
-        EntityPatternForm form = EntityPatternForm.parse(written);
-        if (form.prefix() && written.lastIndexOf('}') > written.lastIndexOf('/')) {
-            throw new IllegalArgumentException(
-                    "has no '/' between a variable and '*', so it would also match users with longer names");
-        }
-        return form;
     }
 
     private static double rate(String text) {

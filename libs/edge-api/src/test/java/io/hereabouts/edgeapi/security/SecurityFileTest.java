@@ -87,8 +87,8 @@ class SecurityFileTest {
             textBlock =
                     """
                     read-state | {entities: ['van/${clientid}']} | a client can choose freely
-                    read-state | {entities: ['van/${username}*']} | has '*' after a variable
-                    read-state | {entities: ['van/${username}-*']} | users with longer names
+                    read-state | {entities: ['van/${username}*']} | has no '/' between
+                    read-state | {entities: ['van/${username}-*']} | longer names of other clients
                     read-state | {entities: []} | expected a list of strings
                     read-state | {categories: [van]} | readable.entities: is missing
                     read-state | null | to allow all entities, remove the key
@@ -254,7 +254,7 @@ class SecurityFileTest {
                         "roles.driver.publish[0].topics: topic filter has '#' at index 2",
                         "roles.driver.publish[0].topics: has ${user}, expected ${clientid} or ${username}",
                         "roles.driver.publish[0].topics: begins with $share",
-                        "roles.driver.publish[1].about.entities: has '*' after a variable",
+                        "roles.driver.publish[1].about.entities: has no '/' between a variable and '*'",
                         "roles.driver.publish[1].about.neighborhoods: 'nowhere' is not among the neighborhoods",
                         "roles.driver.publish[2].about: expected entities, categories or neighborhoods",
                         "roles.driver.publish[3].topics: is missing",
