@@ -7,6 +7,7 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -93,9 +94,10 @@ public final class Logins {
 
     private void show(Context http) {
         try {
-            http.json(describe(authenticate(http).caller()));
+            Caller caller = authenticate(http).caller();
+            http.json(describe(caller, /* hasLogin= */ byCookie.getIfPresent(cookie(http)) != null));
         } catch (HttpStatusException e) {
-            http.json(describe(authenticator.authenticate(null, http.ip())));
+            http.json(describe(authenticator.authenticate(null, http.ip()), /* hasLogin= */ false));
         }
     }
 
@@ -106,7 +108,7 @@ public final class Logins {
         Caller caller = authenticator.authenticate(authorization, http.ip());
         byCookie.invalidate(cookie(http));
         setCookie(http, store(new Login(caller.user(), authorization, System.nanoTime())), LIFETIME);
-        http.json(describe(caller));
+        http.json(describe(caller, /* hasLogin= */ true));
     }
 
     /**
@@ -125,11 +127,12 @@ public final class Logins {
         return cookie;
     }
 
-    private ObjectNode describe(Caller caller) {
+    private ObjectNode describe(Caller caller, boolean hasLogin) {
         ObjectNode session = Request.JSON
                 .createObjectNode()
                 .put("secured", authenticator.isSecured())
                 .put("authenticated", caller.user().isPresent())
+                .put("canLogOut", hasLogin)
                 .put("user", caller.user().orElse(null))
                 .put("propertyPrefix", config.names().prefix())
                 .put("backgroundTiles", config.backgroundTiles().isPresent() ? "/api/background/{z}/{x}/{y}" : null)
@@ -140,6 +143,7 @@ public final class Logins {
                 .put("readState", caller.may(Permission.READ_STATE))
                 .put("readHistory", caller.may(Permission.READ_HISTORY))
                 .put("administer", caller.may(Permission.ADMINISTER));
+        caller.topicFilters().stream().map(TopicFilter::toString).forEach(session.putArray("topicFilters")::add);
         session.putObject("mqtt")
                 .put("host", config.edge().getHost())
                 .put("port", config.edge().getPort())

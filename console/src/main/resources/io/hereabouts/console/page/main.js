@@ -38,6 +38,9 @@ async function start() {
     tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', range: '' })));
     const { readState, readWorld } = session.permissions;
     if (state.view === 'now' && !readState) replace({ view: readWorld ? 'world' : 'live' });
+    // The default topic filter would be refused if the user may subscribe only to some topics.
+    const [granted = '#'] = session.topicFilters;
+    if (state.topic === '#' && !session.topicFilters.includes('#')) replace({ topic: granted });
     watch(['view'], () => {
         if (!tabs.some((tab) => tab.value === state.view)) replace({ view: 'now' });
         tabs.forEach((tab) => (tab.ariaCurrent = String(tab.value === state.view)));
@@ -45,7 +48,7 @@ async function start() {
     });
     $('user').textContent = session.user ?? '';
     Object.assign($('logout'), {
-        hidden: !session.secured,
+        hidden: !session.secured || (session.authenticated && !session.canLogOut),
         textContent: session.authenticated ? 'Log out' : 'Log in',
         onclick: () =>
             !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),

@@ -120,6 +120,17 @@ class LoginsTest {
     }
 
     @Test
+    void shouldOfferToLogOutOnlyWithACookie() throws Exception {
+        HttpRequest withHeader = HttpRequest.newBuilder(endpoint)
+                .header("Authorization", HttpAuthenticator.basic("ann", "secret"))
+                .build();
+
+        assertThat(client.send(withHeader, HttpResponse.BodyHandlers.ofString()).body())
+                .contains("\"authenticated\":true", "\"canLogOut\":false");
+        assertThat(send("GET", "", logIn("ann", "")).body()).contains("\"canLogOut\":true");
+    }
+
+    @Test
     void shouldSetNoCookieForAWrongPassword() throws Exception {
         HttpResponse<String> refused = post("ann", "guess", "");
 

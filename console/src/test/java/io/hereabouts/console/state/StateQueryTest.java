@@ -62,7 +62,7 @@ class StateQueryTest {
 
     private static final Instant NOW = Instant.parse("2026-05-04T10:15:00Z");
     private static final Caller READER = new Caller(
-            Optional.of("reader"), Set.of(Permission.READ_WORLD), EntityScope.ALL, EntityScope.NONE, false, false);
+            Optional.of("reader"), Set.of(Permission.READ_WORLD), EntityScope.ALL, EntityScope.NONE, List.of(), false);
 
     /**
      * The places around which test entities cluster: a city, both poles, both sides of the antimeridian, and the point

@@ -11,6 +11,7 @@ import io.hereabouts.world.importing.guess.ImportChoices;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +20,7 @@ import java.util.Set;
 final class UploadFixtures {
 
     private static final Caller WRITER = new Caller(
-            Optional.of("ada"), Set.of(Permission.WRITE_WORLD), EntityScope.NONE, EntityScope.NONE, false, false);
+            Optional.of("ada"), Set.of(Permission.WRITE_WORLD), EntityScope.NONE, EntityScope.NONE, List.of(), false);
 
     private UploadFixtures() {}
 

@@ -630,7 +630,7 @@ class ConsolePageIT {
         openAs("guest", "Operations");
         browser.sees("#operations", "permission administer");
         browser.press("nav", "Live");
-        browser.press("#subscription", "Subscribe");
+        browser.type("#topic", "#", Keys.ENTER);
         browser.sees("#live-error", "not authorized");
         browser.sees(0.02, -0.005, BACKGROUND);
         assertThat(browser.errors()).singleElement().asString().contains("api/live", "403");

@@ -89,7 +89,7 @@ class LimitedLoginIT {
      * The requests for each operation that alice may use: a path below {@code /api/}, and a body after a space. The
      * text {@code DAY} stands for a time range.
      */
-    private static final String REQUESTS =
+    private final String allRequests =
             """
             getSession session
             logIn session {'user':'alice','password':'secret'}
@@ -302,7 +302,12 @@ class LimitedLoginIT {
 
             browser.press("#inspector", "depot/1");
             browser.sees("#inspector .visits", OWN, "van/alice/2");
-            assertThat(browser.text("body")).doesNotContain("rival", "lacks");
+            assertThat(browser.text("body")).doesNotContain("rival", "lacks", "no latest state");
+
+            browser.press("nav", "Live");
+            browser.press("#subscription", "Subscribe");
+            browser.sees("#live-status", "Subscribed");
+            browser.sees("#logout", "Log out");
         }
     }
 
@@ -361,7 +366,7 @@ class LimitedLoginIT {
         return reader.expect(200, "GET", path, "").findValuesAsText("geofence");
     }
 
-    /** Returns alice's answers by request. An operation without {@link #REQUESTS} must refuse her. */
+    /** Returns alice's answers by request. An operation without {@link #allRequests} must refuse her. */
     private Map<String, String> walkAllOperations() throws Exception {
         Map<String, String> answers = new LinkedHashMap<>();
         for (String document : List.of("openapi.json", "../ogc/api")) {
@@ -376,12 +381,13 @@ class LimitedLoginIT {
                 }
             }
         }
-        assertThat(answers).hasSize((int) REQUESTS.lines().count());
+        assertThat(answers).hasSize((int) allRequests.lines().count());
         return answers;
     }
 
     private void walk(String operation, String method, String template, Map<String, String> answers) throws Exception {
-        List<String> requests = REQUESTS.lines()
+        List<String> requests = allRequests
+                .lines()
                 .filter(line -> line.startsWith(operation + " "))
                 .toList();
         if (requests.isEmpty()) {

@@ -165,7 +165,10 @@ export function activity(id, site, open) {
                 loadMembers(id),
             ]);
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
-            patch(top, isUnknown ? h('p.hint', 'This entity has no latest state.') : status(latest, events, open));
+            const hint = session.permissions.readWorld
+                ? 'This entity has no latest state.'
+                : 'This entity has no details that you may read.';
+            patch(top, isUnknown ? h('p.hint', hint) : status(latest, events, open));
             const listed = new Set([id, ...members.flatMap(({ features }) => features.map((each) => each.id))]);
             const areAllListed = listed.size > 1 && inside?.features.every((each) => listed.has(each.id));
             patch(

@@ -7,6 +7,7 @@ import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ public final class HttpAuthenticator {
      * @param user empty if anonymous
      * @param state the entities for which the caller has {@code read-state}
      * @param history the entities for which the caller has {@code read-history}
-     * @param subscribes whether one of the caller's roles has a grant to subscribe
+     * @param topicFilters the topic filters of the caller's grants to subscribe, except those with a client id
      * @param publishes whether one of the caller's roles has a grant to publish
      */
     public record Caller(
@@ -45,11 +46,17 @@ public final class HttpAuthenticator {
             Set<Permission> permissions,
             EntityScope state,
             EntityScope history,
-            boolean subscribes,
+            List<TopicFilter> topicFilters,
             boolean publishes) {
 
         public Caller {
             permissions = Set.copyOf(permissions);
+            topicFilters = List.copyOf(topicFilters);
+        }
+
+        /** Returns whether the caller has a grant to subscribe. */
+        public boolean subscribes() {
+            return !topicFilters.isEmpty();
         }
 
         public boolean may(Permission permission) {
@@ -168,7 +175,12 @@ public final class HttpAuthenticator {
     private Caller authenticate(@Nullable String authorization, String address, boolean mayBeGuess) {
         if (access.isEmpty()) {
             return new Caller(
-                    Optional.empty(), Set.of(Permission.values()), EntityScope.ALL, EntityScope.ALL, true, true);
+                    Optional.empty(),
+                    Set.of(Permission.values()),
+                    EntityScope.ALL,
+                    EntityScope.ALL,
+                    List.of(TopicFilter.parse("#")),
+                    true);
         }
         AccessControl file = access.get();
         if (authorization == null) {
@@ -207,7 +219,10 @@ public final class HttpAuthenticator {
                 roles.stream().flatMap(role -> role.permissions().stream()).collect(Collectors.toSet()),
                 Role.scope(roles, Permission.READ_STATE, admission.identity()),
                 Role.scope(roles, Permission.READ_HISTORY, admission.identity()),
-                roles.stream().anyMatch(role -> !role.subscribe().isEmpty()),
+                roles.stream()
+                        .flatMap(role -> role.subscribing(admission.identity()).stream())
+                        .flatMap(grant -> grant.topics().stream())
+                        .toList(),
                 roles.stream().anyMatch(role -> !role.publish().isEmpty()));
     }
 
