@@ -13,14 +13,17 @@ record EntityPatternForm(Template template, boolean prefix) {
     /**
      * Parses a pattern such as {@code bus-7} or <code>${username}/*</code>.
      *
-     * @throws IllegalArgumentException if the pattern is empty, has an unknown variable, or has no {@code /} between a
-     *     variable and {@code *}
+     * @throws IllegalArgumentException if the pattern is empty, has an unknown variable, ends in {@code /#}, or has no
+     *     {@code /} between a variable and {@code *}
      */
     static EntityPatternForm parse(String written) {
         EntityPattern pattern = EntityPattern.parse(written);
         if (pattern.prefix() && written.lastIndexOf('}') > written.lastIndexOf('/')) {
             throw new IllegalArgumentException(
                     "has no '/' between a variable and '*', so it would also match longer names of other clients");
+        }
+        if (written.endsWith("/#")) {
+            throw new IllegalArgumentException("ends in '#', which is a wildcard only in topic filters; use '*'");
         }
         return new EntityPatternForm(GrantVariables.parse(pattern.text()), pattern.prefix());
     }

@@ -3,6 +3,7 @@ package io.hereabouts.edgeapi.security;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Template;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Fills in the variables of a grant, <code>${clientid}</code> and <code>${username}</code>. A value could widen the
@@ -11,12 +12,15 @@ import java.util.Optional;
  */
 final class GrantVariables {
 
+    /** A variable as it is written in a publish rule. In a grant, it would silently match nothing. */
+    private static final Pattern WITHOUT_DOLLAR = Pattern.compile("(?<!\\$)\\{(clientid|username)}");
+
     private GrantVariables() {}
 
     /**
      * Parses a topic filter or an entity pattern that may contain variables.
      *
-     * @throws IllegalArgumentException if the text names an unknown variable
+     * @throws IllegalArgumentException if the text names an unknown variable, or a variable without {@code $}
      */
     static Template parse(String text) {
         Template template = Template.parseDollar(text);
@@ -24,6 +28,9 @@ final class GrantVariables {
             if (!name.equals("clientid") && !name.equals("username")) {
                 throw new IllegalArgumentException("has ${" + name + "}, expected ${clientid} or ${username}");
             }
+        }
+        if (WITHOUT_DOLLAR.matcher(text).find()) {
+            throw new IllegalArgumentException("has a variable without '$', expected ${clientid} or ${username}");
         }
         return template;
     }

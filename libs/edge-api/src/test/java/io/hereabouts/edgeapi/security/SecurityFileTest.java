@@ -89,6 +89,8 @@ class SecurityFileTest {
                     read-state | {entities: ['van/${clientid}']} | a client can choose freely
                     read-state | {entities: ['van/${username}*']} | has no '/' between
                     read-state | {entities: ['van/${username}-*']} | longer names of other clients
+                    read-state | {entities: ['van/{username}/*']} | has a variable without
+                    read-state | {entities: ['van/${username}/#']} | a wildcard only in topic filters
                     read-state | {entities: []} | expected a list of strings
                     read-state | {categories: [van]} | readable.entities: is missing
                     read-state | null | to allow all entities, remove the key
