@@ -309,3 +309,14 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{instance="a"}', value: 1}
+
+  - name: a security file that stays invalid, not one that is corrected at once
+    interval: 1m
+    input_series:
+      - {series: 'hereabouts_edge_security_refused{instance="a"}', values: 0 1x9}
+      - {series: 'hereabouts_edge_security_refused{instance="b"}', values: 0 0 1 0x9}
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="HereaboutsSecurityFileRefused",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{instance="a"}', value: 1}

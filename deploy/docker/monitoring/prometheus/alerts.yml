@@ -190,6 +190,14 @@ groups:
           summary: "{{ $labels.instance }} refuses publishers, because a disk of Kafka is almost full"
           description: Free some space, or shorten topics.retention.
 
+      - alert: HereaboutsSecurityFileRefused
+        expr: hereabouts_edge_security_refused > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has refused its security file, so removed users can still connect"
+          description: Correct the file before the edge restarts. 'hereabouts doctor' shows the problems.
+
       # A single user is refused new persistent sessions at 70 %.
       - alert: HereaboutsSessionsAlmostFull
         expr: hereabouts_edge_session_bytes / hereabouts_edge_session_limit_bytes > 0.6

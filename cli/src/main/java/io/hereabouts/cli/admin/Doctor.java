@@ -82,14 +82,16 @@ final class Doctor {
             check("world", this::world, "topics");
         }
         check("edge", this::edge);
+        checkSecurityFile();
         check("resolver", this::resolver, "kafka", "edge");
         boolean router = check("router", this::router, "resolver");
-        if (router && entity.isEmpty()) {
+        boolean canTry = router && !failedBecauseOf.containsKey("postgis") && !failedBecauseOf.containsKey("world");
+        if (canTry && entity.isEmpty()) {
             checks.add(Check.skipped("round trip", "the world is empty: see 'hereabouts world import --help'"));
-        } else if (router && !entity.orElseThrow().hasGeometry()) {
+        } else if (canTry && !entity.orElseThrow().hasGeometry()) {
             checks.add(Check.skipped("round trip", "found no entity with a geometry"));
         } else {
-            check("round trip", this::roundTrip, "router");
+            check("round trip", this::roundTrip, "router", "postgis", "world");
         }
         if (!skip(TrackerCheck.NAME, "topics")) {
             checks.add(new TrackerCheck(wiring.kafka(), wiring.topics()).run());
@@ -220,6 +222,19 @@ final class Doctor {
             return "";
         } catch (HttpStatusException e) {
             return "; readiness not checked: " + EdgeOptions.advised(e);
+        }
+    }
+
+    private void checkSecurityFile() {
+        try {
+            edges().summaries().stream()
+                    .filter(edge -> edge.securityRefusal() != null)
+                    .map(edge -> "edge " + edge.id() + " has refused the security file, keeps the previous users and"
+                            + " grants, and cannot restart: " + edge.securityRefusal())
+                    .findFirst()
+                    .ifPresent(problem -> checks.add(new Check("security", Check.State.FAILED, problem, 0)));
+        } catch (HttpStatusException e) {
+            // The check 'refusals' tells the user that the edges refuse this request.
         }
     }
 

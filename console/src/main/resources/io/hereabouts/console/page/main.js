@@ -19,15 +19,18 @@ function login() {
     };
 }
 
-/** Reports it if only the console or only the edges have a security file. */
+/** Reports it if only the console or only the edges have a security file, or if an edge has refused that file. */
 async function compareSecurity() {
     const { value, error } = await settled(get('edges'));
     const open = value?.edges.find((edge) => edge.secured === false);
+    const refusal = value?.edges.find((edge) => edge.securityRefusal)?.securityRefusal;
     const remedy = 'Set security.file to the same file for the console and all edges, and restart them.';
     if (!session.secured && statusOf(error) === 401) {
         $('misconfigured').textContent = `The edges have a security file, but this console has none. ${remedy}`;
     } else if (session.secured && open) {
         $('misconfigured').textContent = `Edge ${open.id} has no security file, so it admits everybody. ${remedy}`;
+    } else if (refusal) {
+        $('misconfigured').textContent = `The security file is invalid, so its last changes do not apply: ${refusal}`;
     }
 }
 

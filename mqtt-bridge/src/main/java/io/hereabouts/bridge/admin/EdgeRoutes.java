@@ -20,6 +20,7 @@ import io.hereabouts.edgeapi.admin.EdgeSummary;
 import io.hereabouts.edgeapi.admin.Pruning;
 import io.hereabouts.edgeapi.admin.SubscriptionInfo;
 import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.security.AccessControl;
 import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
@@ -63,6 +64,7 @@ public final class EdgeRoutes {
     private final HealthCheck health;
     private final EdgeMetrics metrics;
     private final EdgeId id;
+    private final Optional<AccessControl> access;
     private final HttpAuthenticator authenticator;
     private final RefusalLog refusals;
     private final SessionService sessions;
@@ -87,7 +89,8 @@ public final class EdgeRoutes {
         this.health = health;
         this.metrics = metrics;
         this.id = config.edge();
-        this.authenticator = new HttpAuthenticator(security.access(), security.audit());
+        this.access = security.access();
+        this.authenticator = new HttpAuthenticator(access, security.audit());
         this.refusals = security.refusals();
         this.sessions = sessions;
         this.clients = clients;
@@ -155,7 +158,8 @@ public final class EdgeRoutes {
                 address,
                 reasons.isEmpty() ? "ready" : "not ready",
                 reasons,
-                authenticator.isSecured(),
+                access.isPresent(),
+                access.flatMap(AccessControl::refusal).orElse(null),
                 metrics.value("connections"),
                 metrics.value("sessions"),
                 metrics.value("subscriptions"),

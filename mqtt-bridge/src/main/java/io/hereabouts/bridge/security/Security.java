@@ -126,6 +126,9 @@ public final class Security {
         this.access = config.security()
                 .map(settings -> lifecycle.own(AccessControl.open(
                         settings, new DescriptorParser(config.descriptors()), loop.clock(), metrics::securityReload)));
+        metrics.gauge(
+                "hereabouts.edge.security.refused",
+                () -> access.flatMap(AccessControl::refusal).isPresent() ? 1 : 0);
         entities.load(() -> access.map(AccessControl::usesCategories).orElse(false));
         access.ifPresent(file -> lifecycle.afterStart(() -> {
             Runnable follow = () -> {

@@ -254,6 +254,14 @@ class DockerRehearsalIT {
         String edgeIds = "./hereabouts edges list | cut -d' ' -f1 | sort";
         String edges = checkout.run(edgeIds);
 
+        String valid = checkout.read("security/security.yaml");
+        replaceSecurityFile(valid + "witin: plain\n");
+        eventually().until(() -> checkout.run("./hereabouts doctor || true").contains("has refused the security file"));
+        assertThat(checkout.run("! deploy/docker/rolling-restart 2>&1")).contains("replaced nothing");
+        replaceSecurityFile(valid);
+        eventually().untilAsserted(() -> assertThat(checkout.run("./hereabouts doctor || true"))
+                .doesNotContain("FAILED"));
+
         checkout.run(block(OPERATIONS, "## Rolling upgrades", "sh", 0));
 
         assertThat(checkout.run(servers).lines()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);

@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +58,7 @@ class SecureComposeIT {
 
     private final Map<String, Integer> backends =
             Map.of("1883", Ports.free(), "8000", Ports.free(), "8080", Ports.free(), "9400", Ports.free());
+    private final Map<String, String> settings = new HashMap<>();
     private Path directory;
     private Path certificate;
     private String hash;
@@ -68,7 +70,7 @@ class SecureComposeIT {
         hash = PasswordHash.of("secret");
         writeSecurityFile("admin", "car");
         TestKafka kafka = started.add(TestKafka.shared());
-        Map<String, String> settings = new HashMap<>(Map.of(
+        settings.putAll(Map.of(
                 "kafka.bootstrap-servers", kafka.bootstrapServers(),
                 "topics.prefix", kafka.prefix(),
                 "topics.partitions", "1",
@@ -153,6 +155,32 @@ class SecureComposeIT {
             await().atMost(TIMEOUT)
                     .until(() -> https("/api/world", "-ucar:secret").contains("wrong user name"));
         }
+    }
+
+    @Test
+    void shouldReportARefusedSecurityFileUntilItIsCorrected() throws IOException {
+        Path file = directory.resolve("security.yaml");
+        Path valid = Files.copy(file, directory.resolve("valid"));
+        Http edge = new Http(Objects.requireNonNull(backends.get("9400")));
+
+        Files.writeString(file, "witin: plain\n", StandardOpenOption.APPEND);
+        try {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(https("/api/edges", "-uadmin:secret")).contains("witin");
+                assertThat(edge.get("/metrics").body()).containsPattern("hereabouts_edge_security_refused.* 1");
+                assertThat(console.output()).contains("Refused security.file");
+            });
+            // Without an MQTT connection, doctor does not wait for a resolver and a router, which this test lacks.
+            String[] doctor = {"doctor", "-u", "admin", "-P", "secret", "-p", String.valueOf(Ports.free())};
+            assertThat(CommandResult.of(doctor, options(settings)).out()).containsPattern("FAILED +security .*witin");
+        } finally {
+            Files.move(valid, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(https("/api/edges", "-uadmin:secret")).contains("\"securityRefusal\":null");
+            assertThat(console.output()).contains("is valid again");
+        });
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param state {@code ready}, {@code not ready} or {@code unreachable}
  * @param reasons the reasons why the edge is not ready
  * @param secured whether the edge has a security file; null if the edge is unreachable
+ * @param securityRefusal why the edge has refused the current version of its security file; null unless it has
  * @param lag the number of deliveries in Kafka that the edge has not read yet
  * @param dropped the number of dropped messages for each reason
  * @param fieldEdges the field edges that use this edge as their uplink
@@ -25,6 +26,7 @@ public record EdgeSummary(
         String state,
         List<String> reasons,
         @Nullable Boolean secured,
+        @Nullable String securityRefusal,
         @Nullable Long connections,
         @Nullable Long sessions,
         @Nullable Long subscriptions,
@@ -67,6 +69,7 @@ public record EdgeSummary(
                 http.isEmpty() ? null : http,
                 "unreachable",
                 List.of(reason),
+                null,
                 null,
                 null,
                 null,

@@ -120,6 +120,11 @@ public final class AccessControl implements AutoCloseable {
         return new AccessControl(settings, descriptors, clock, MONOTONIC, counter);
     }
 
+    /** Returns why the current version of the security file was refused, or empty if that version is in effect. */
+    public Optional<String> refusal() {
+        return file.refusal();
+    }
+
     /** Returns whether the common name of a client certificate counts as the client's user name. */
     public boolean userFromCertificate() {
         return settings.userFromCertificate();

@@ -3,6 +3,7 @@ package io.hereabouts.runtime.settings;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             this.content = format.parse(seen);
             this.seenIncluded = included(content);
         } catch (IOException e) {
-            throw new IllegalStateException(setting + " is '" + path + "', which cannot be read", e);
+            throw new IllegalStateException(setting + " is '" + path + "', which cannot be read" + advice(e), e);
         } catch (InvalidDocumentException e) {
             throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
         }
@@ -102,19 +103,19 @@ public final class WatchedFile<T> implements AutoCloseable {
             if (Arrays.equals(file, seen)
                     && Arrays.equals(included(content), seenIncluded)
                     && !format.isOutdated(content)) {
-                lastProblem = "";
+                endRefusal();
                 return;
             }
             T next = format.parse(file);
             seenIncluded = included(next);
             seen = file;
             content = next;
-            lastProblem = "";
+            endRefusal();
             LOG.info("Reloaded {} {}", setting, path);
             counter.accept("applied");
             listeners.forEach(Runnable::run);
         } catch (IOException e) {
-            refuse("cannot be read: " + e.getMessage());
+            refuse("cannot be read: " + e.getMessage() + advice(e));
         } catch (InvalidDocumentException e) {
             refuse(String.join("; ", e.problems()));
         } catch (RuntimeException e) {
@@ -129,6 +130,17 @@ public final class WatchedFile<T> implements AutoCloseable {
             LOG.error("Refused {} {}; the last valid version stays in effect: {}", setting, path, why);
             counter.accept("refused");
         }
+    }
+
+    private void endRefusal() {
+        if (!lastProblem.isEmpty()) {
+            lastProblem = "";
+            LOG.warn("{} {} is valid again, and in effect", setting, path);
+        }
+    }
+
+    private static String advice(IOException e) {
+        return e instanceof AccessDeniedException ? "; the user or a group of this process needs read permission" : "";
     }
 
     private byte[] included(T of) throws IOException {
