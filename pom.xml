@@ -21,6 +21,8 @@
     <module>tests/testkit</module>
     <module>schemas</module>
     <module>libs/runtime</module>
+    <module>libs/table</module>
+    <module>libs/security</module>
     <module>libs/edge-api</module>
     <module>libs/rules</module>
     <module>mqtt-bridge</module>
@@ -140,6 +142,8 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-table</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId><version>${project.version}</version></dependency>

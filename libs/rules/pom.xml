@@ -18,6 +18,10 @@
       <artifactId>hereabouts-edge-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-table</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -25,6 +25,7 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-mqtt-bridge</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-security</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId></dependency>

@@ -5,7 +5,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The configuration of a sink or a source, from which the {@link Connector} is started. */
-public sealed interface ConnectorConfig permits SinkConfig, SourceConfig, MqttSourceConfig {
+public interface ConnectorConfig {
 
     /** Returns {@code "sink"} or {@code "source"}. */
     String kind();

@@ -8,7 +8,7 @@ public final class ConnectorException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    ConnectorException(String message) {
+    public ConnectorException(String message) {
         super(message);
     }
 }

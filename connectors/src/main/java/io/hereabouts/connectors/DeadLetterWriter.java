@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Writes records that a connector cannot process to the Kafka topic {@code dead-letters}, and counts them by reason.
  * Only the first record of each reason is logged. Not thread-safe.
  */
-final class DeadLetterWriter {
+public final class DeadLetterWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
@@ -34,7 +34,8 @@ final class DeadLetterWriter {
      * @param reasons the reasons for which the metric is registered at once, so that it reports 0 before the first
      *     failure
      */
-    DeadLetterWriter(RecordSender producer, String topic, MeterRegistry metrics, String counter, List<String> reasons) {
+    public DeadLetterWriter(
+            RecordSender producer, String topic, MeterRegistry metrics, String counter, List<String> reasons) {
         this.producer = producer;
         this.topic = topic;
         this.metrics = metrics;
@@ -42,7 +43,7 @@ final class DeadLetterWriter {
         reasons.forEach(reason -> metrics.counter(counter, "reason", reason));
     }
 
-    Future<RecordMetadata> write(
+    public Future<RecordMetadata> write(
             ConsumerRecord<byte[], byte[]> bad, String reason, @Nullable String detail, Callback written) {
         if (logged.add(reason)) {
             LOG.warn(

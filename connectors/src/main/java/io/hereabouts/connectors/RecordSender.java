@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
 /** Sends a record to Kafka, with the contract of {@link Producer#send(ProducerRecord, Callback)}. */
-interface RecordSender {
+public interface RecordSender {
 
     Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback acknowledged);
 }

@@ -76,12 +76,12 @@ public final class RegistryClient {
      * Checks that a schema registry answers at the URL. Without this check, a wrong URL could be mistaken for a
      * registry that lacks the requested schemas.
      */
-    void check() throws ConnectorException, InterruptedException {
+    public void check() throws ConnectorException, InterruptedException {
         requireSuccess(send("/schemas/types", null));
     }
 
     /** Returns the registry as a dependency for health checks, which is probed with {@link #check}. */
-    Dependency dependency() {
+    public Dependency dependency() {
         return new Dependency("the schema registry", () -> {
             try {
                 check();
@@ -99,7 +99,7 @@ public final class RegistryClient {
      * Registers a schema under a subject, and returns the id of the schema. The schema is looked up first, so no write
      * permission is needed if it is already registered.
      */
-    int register(String subject, Schema schema) throws ConnectorException, InterruptedException {
+    public int register(String subject, Schema schema) throws ConnectorException, InterruptedException {
         String path = subject(subject);
         JsonNode body = JSON.createObjectNode().put("schema", schema.toString());
         Answer known = send(path, body);
@@ -112,7 +112,7 @@ public final class RegistryClient {
      * Returns the registry's entry for a schema id, with the fields {@code schema}, {@code schemaType} and
      * {@code references}. Returns empty if the id is unknown.
      */
-    Optional<JsonNode> schema(int id) throws ConnectorException, InterruptedException {
+    public Optional<JsonNode> schema(int id) throws ConnectorException, InterruptedException {
         return find("/schemas/ids/" + id);
     }
 
@@ -122,7 +122,7 @@ public final class RegistryClient {
      *
      * @param reference an element of the array {@code references} of the referring entry
      */
-    Optional<JsonNode> referenced(JsonNode reference) throws ConnectorException, InterruptedException {
+    public Optional<JsonNode> referenced(JsonNode reference) throws ConnectorException, InterruptedException {
         return find(subject(reference.path("subject").asText()) + "/versions/"
                 + reference.path("version").asInt());
     }

@@ -40,7 +40,8 @@ public record UserTopic(String name, boolean create) {
      *
      * @throws ConnectorException if the Kafka topic is missing and {@code create} is false
      */
-    boolean require(KafkaConnection kafka, TopicCatalogue topics) throws ConnectorException, InterruptedException {
+    public boolean require(KafkaConnection kafka, TopicCatalogue topics)
+            throws ConnectorException, InterruptedException {
         try (TopicAdmin existing = new TopicAdmin(kafka, topics);
                 Admin admin = Admin.create(kafka.base("hereabouts-connect"))) {
             if (existing.partitionsOf(name).isPresent()) {
@@ -86,7 +87,7 @@ public record UserTopic(String name, boolean create) {
         }
     }
 
-    ConnectorException unusable(ExecutionException e) {
+    public ConnectorException unusable(ExecutionException e) {
         return new ConnectorException("Kafka topic " + name + " cannot be used: " + e.getMessage());
     }
 }

@@ -1,8 +1,7 @@
 /**
- * Connects Hereabouts to Kafka topics that belong to the user. A <i>sink</i> writes the messages of a subscription to
- * such a Kafka topic, and a <i>source</i> turns the records of such a Kafka topic into publications. Start reading at
- * {@link io.hereabouts.connectors.ConnectorConfig}, then {@code Sink} and {@code Source}. {@code MqttSource}
- * is the source that reads from another MQTT broker.
+ * What sinks and sources have in common. A <i>sink</i> writes the messages of a subscription to a Kafka topic that
+ * belongs to the user. A <i>source</i> turns the records of such a Kafka topic, or the messages of another MQTT broker,
+ * into publications. Start reading at {@link io.hereabouts.connectors.ConnectorConfig}.
  */
 @NullMarked
 package io.hereabouts.connectors;

@@ -7,7 +7,7 @@ import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.field.group.GroupConfig;
 import io.hereabouts.field.overlay.transport.GroupKeys;
-import io.hereabouts.field.overlay.transport.Transport;
+import io.hereabouts.field.overlay.transport.OverlayTransport;
 import io.hereabouts.field.uplink.UplinkConfig;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
@@ -226,7 +226,8 @@ public record FieldConfig(
                             + "', but overlay.insecure works on loopback only");
             peers.add(InetSocketAddress.createUnresolved(url.getHost(), url.getPort()));
         }
-        return Optional.of(new GroupConfig(overlay.protocol(), new Transport.Options(id.value(), port, peers, keys)));
+        return Optional.of(
+                new GroupConfig(overlay.protocol(), new OverlayTransport.Options(id.value(), port, peers, keys)));
     }
 
     private static boolean isLoopback(String host) {

@@ -3,10 +3,10 @@ package io.hereabouts.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.field.journal.JournalSpace;

@@ -8,7 +8,7 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Interests;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.ParsedRow;
 import io.hereabouts.field.uplink.Demand;
 import io.hereabouts.field.uplink.Demands;
@@ -53,7 +53,7 @@ final class LocalRouter implements Interests.Requests {
 
         /** The uplink's answer to the subscription; null while it is pending, and granted if there is no connection. */
         @Nullable
-        Verdict uplink;
+        SubscribeResult uplink;
 
         Request(Interest interest) {
             this.interest = interest;
@@ -169,7 +169,7 @@ final class LocalRouter implements Interests.Requests {
             return;
         }
         NeighborhoodId neighborhood = request.interest.neighborhood();
-        Verdict uplink = request.uplink;
+        SubscribeResult uplink = request.uplink;
         long waited = MONOTONIC.millis() - request.since;
         Optional<StoredMembers.Known> known = members.of(neighborhood);
         if (neighborhood.hasMembers()

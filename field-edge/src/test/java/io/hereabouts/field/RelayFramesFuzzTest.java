@@ -10,7 +10,7 @@ import io.hereabouts.bridge.relay.UploadSummary;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.Protocol;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.field.overlay.mft.Mft;
@@ -53,7 +53,7 @@ class RelayFramesFuzzTest {
             new InputLimits(Duration.ofSeconds(5), System.getenv("JAZZER_FUZZ") == null ? 256L << 20 : 4L << 30);
 
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
-    private static final Message.Stamp STAMP = new Message.Stamp(3, 0, 1);
+    private static final OverlayMessage.Stamp STAMP = new OverlayMessage.Stamp(3, 0, 1);
     private static final Filter ALL = Filter.of("#", "");
     private static final String DEEPEST_TOPIC = "a/".repeat(32_000);
 
@@ -95,9 +95,9 @@ class RelayFramesFuzzTest {
     }
 
     private static void receiveAtPeer(byte[] frame) {
-        Message[] messages;
+        OverlayMessage[] messages;
         try {
-            messages = Codec.decode(frame, Message[].class);
+            messages = Codec.decode(frame, OverlayMessage[].class);
         } catch (IllegalArgumentException refused) {
             return;
         }
@@ -119,10 +119,10 @@ class RelayFramesFuzzTest {
 
     private static final class Peer implements Protocol.Network, Protocol.Host {
         @Override
-        public void broadcast(Message message) {}
+        public void broadcast(OverlayMessage message) {}
 
         @Override
-        public void send(String peer, Message message) {}
+        public void send(String peer, OverlayMessage message) {}
 
         @Override
         public void deliver(String subscriber, Entry publication, boolean replayed) {
@@ -177,29 +177,35 @@ class RelayFramesFuzzTest {
         List<Filter> filters = collidingNames().map(name -> Filter.of(name, "")).toList();
         return Stream.of(
                 frames(
-                        new Message.Heartbeat("peer", 5, 6, ""),
-                        new Message.Sub("s", ALL, STAMP),
-                        new Message.Pub(entry)),
-                frames(new Message.Rep("local", entry, 1), new Message.Mig("s", STAMP), new Message.BQuery("s", 0)),
+                        new OverlayMessage.Heartbeat("peer", 5, 6, ""),
+                        new OverlayMessage.Sub("s", ALL, STAMP),
+                        new OverlayMessage.Pub(entry)),
                 frames(
-                        new Message.BMig("b", Map.of("s", STAMP), Map.of("t", STAMP), 1),
-                        new Message.Uns("s", ALL, STAMP)),
+                        new OverlayMessage.Rep("local", entry, 1),
+                        new OverlayMessage.Mig("s", STAMP),
+                        new OverlayMessage.BQuery("s", 0)),
                 frames(
-                        new Message.Announce(7, VersionVector.of(2, 7)),
-                        new Message.Open(VersionVector.of(2, 7), false, false),
-                        new Message.Entries(
-                                List.of(new Message.Item(0, 0, entry), new Message.Item(0, 0, state)), true),
-                        new Message.Close()),
-                frames(new Message.Pub(new Entry(2, 1, "", 0, entry.body()))),
-                frames(new Message.Rep("local", new Entry(2, 1, DEEPEST_TOPIC, 0, entry.body()), 1)),
-                frames(new Message.Open(
+                        new OverlayMessage.BMig("b", Map.of("s", STAMP), Map.of("t", STAMP), 1),
+                        new OverlayMessage.Uns("s", ALL, STAMP)),
+                frames(
+                        new OverlayMessage.Announce(7, VersionVector.of(2, 7)),
+                        new OverlayMessage.Open(VersionVector.of(2, 7), false, false),
+                        new OverlayMessage.Entries(
+                                List.of(new OverlayMessage.Item(0, 0, entry), new OverlayMessage.Item(0, 0, state)),
+                                true),
+                        new OverlayMessage.Close()),
+                frames(new OverlayMessage.Pub(new Entry(2, 1, "", 0, entry.body()))),
+                frames(new OverlayMessage.Rep("local", new Entry(2, 1, DEEPEST_TOPIC, 0, entry.body()), 1)),
+                frames(new OverlayMessage.Open(
                         VersionVector.of(LongStream.range(0, 400_000).toArray()), false, false)),
-                frames(new Message.BSub("s", filters, STAMP), new Message.Mig("s", Message.Stamp.of(4))),
-                frames(new Message.BMig(
+                frames(
+                        new OverlayMessage.BSub("s", filters, STAMP),
+                        new OverlayMessage.Mig("s", OverlayMessage.Stamp.of(4))),
+                frames(new OverlayMessage.BMig(
                         "b", collidingNames().collect(Collectors.toMap(name -> name, name -> STAMP)), Map.of(), 1)));
     }
 
-    private static byte[] frames(Message... messages) {
+    private static byte[] frames(OverlayMessage... messages) {
         return Codec.encode(messages);
     }
 

@@ -1,12 +1,12 @@
 package io.hereabouts.bridge;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
-import io.hereabouts.bridge.delivery.Outboxes;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
+import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLoop;

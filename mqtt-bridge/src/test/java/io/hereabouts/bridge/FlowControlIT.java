@@ -77,7 +77,7 @@ class FlowControlIT {
             offline.subscribe("t", QOS_1);
         }
 
-        try (CapturedLog log = new CapturedLog("io.hereabouts.bridge.delivery")) {
+        try (CapturedLog log = new CapturedLog("io.hereabouts.bridge.outbox")) {
             publish(edge, 100);
 
             await().until(() ->

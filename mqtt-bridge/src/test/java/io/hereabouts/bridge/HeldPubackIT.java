@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how an edge handles further packets from a client while the client's PUBACKs are delayed because Kafka does not answer.
+ * Tests how an edge handles further packets from a client while the client's PUBACKs are delayed because Kafka does not
+ * answer.
  */
 class HeldPubackIT {
 

@@ -9,10 +9,10 @@ import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import io.hereabouts.bridge.config.Listeners;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.expression.ContentFilter;
+import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;

@@ -3,7 +3,7 @@ package io.hereabouts.perf;
 import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.perf.chaos.ChaosCommand;
 import io.hereabouts.perf.e2e.E2eCommand;
-import io.hereabouts.perf.geofences.GeofencesBenchmark;
+import io.hereabouts.perf.geofences.GeofenceIndexBenchmark;
 import io.hereabouts.perf.history.HistoryBenchmark;
 import io.hereabouts.perf.papers.PapersCommand;
 import io.hereabouts.perf.replay.ReplayBenchmark;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             E2eCommand.class,
             RouteCommand.class,
-            GeofencesBenchmark.class,
+            GeofenceIndexBenchmark.class,
             HistoryBenchmark.class,
             ReplayBenchmark.class,
             PapersCommand.class,

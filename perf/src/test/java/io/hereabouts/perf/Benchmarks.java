@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.Progress;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.ResultFormat;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class Benchmarks {
      */
     public static Result run(String command, String... more) throws Exception {
         Result result = run(System.out::println, command, more);
-        System.out.println(Report.text(result));
+        System.out.println(ResultFormat.text(result));
         assertThat(result.invariants()).isNotEmpty().allSatisfy(invariant -> assertThat(invariant.actual())
                 .as(invariant.of())
                 .isEqualTo(invariant.expected()));

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -42,7 +44,7 @@ class DependencyRulesTest {
             .layer("processes")
             .definedBy(PROCESSES)
             .layer("libraries")
-            .definedBy("io.hereabouts.(model|schemas|runtime|world|edgeapi|rules|history)..")
+            .definedBy("io.hereabouts.(model|schemas|runtime|table|world|security|edgeapi|rules|history)..")
             .whereLayer("perf")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("testkit")
@@ -55,6 +57,17 @@ class DependencyRulesTest {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.hereabouts.(**)").should().beFreeOfCycles();
+
+    /** A name in a stack trace, a document or an IDE's search must lead to one class. */
+    @ArchTest
+    static void shouldGiveEachTopLevelClassASimpleNameOfItsOwn(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(JavaClass::isTopLevelClass)
+                        .filter(each -> !each.getPackageName().equals("io.hereabouts.schemas.avro"))
+                        .map(JavaClass::getSimpleName)
+                        .filter(name -> !name.equals("package-info")))
+                .doesNotHaveDuplicates();
+    }
 
     @ArchTest
     static final ArchRule modelSeesTheJdkAndGeometryOnly = classes()

@@ -164,7 +164,7 @@ final class FilterLoads implements AutoCloseable {
                 return;
             }
             try {
-                FilterRecords.apply(index, key, value, headers);
+                FilterApplier.apply(index, key, value, headers);
             } catch (UndecodableException e) {
                 skipped.accept(e);
             }

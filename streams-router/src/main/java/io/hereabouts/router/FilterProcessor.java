@@ -111,8 +111,8 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
                 }
                 return;
             }
-            FilterRecords.ActiveInterest active =
-                    FilterRecords.apply(store.index(), key, record.value(), record.headers());
+            FilterApplier.ActiveInterest active =
+                    FilterApplier.apply(store.index(), key, record.value(), record.headers());
             if (active != null) {
                 sendApplied(active.interest().edge(), active.requestId(), source, record.timestamp());
             }

@@ -1,7 +1,7 @@
 package io.hereabouts.cli.client;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.runtime.mqtt.UserPropertyLookup;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,17 +17,17 @@ final class PublishFormat {
      */
     static String text(Mqtt5Publish publish, boolean verbose, UserPropertyNames names) {
         String payload = new String(publish.getPayloadAsBytes(), StandardCharsets.UTF_8);
-        List<String> events = UserProperties.values(publish.getUserProperties(), names.detect());
+        List<String> events = UserPropertyLookup.values(publish.getUserProperties(), names.detect());
         if (!verbose && events.isEmpty()) {
             return payload;
         }
-        String entity = UserProperties.first(publish.getUserProperties(), names.entity())
+        String entity = UserPropertyLookup.first(publish.getUserProperties(), names.entity())
                 .map(id -> " [" + id + "]")
                 .orElse("");
         if (events.isEmpty()) {
             return publish.getTopic() + entity + " " + payload;
         }
-        String time = UserProperties.first(publish.getUserProperties(), names.eventTime())
+        String time = UserPropertyLookup.first(publish.getUserProperties(), names.eventTime())
                 .map(at -> " at " + at)
                 .orElse("");
         return String.join(", ", events) + time + ": " + publish.getTopic() + entity

@@ -13,9 +13,9 @@ import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.connectors.Envelopes;
+import io.hereabouts.connectors.sink.Envelopes;
 import io.hereabouts.runtime.mqtt.MqttFailures;
-import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.runtime.mqtt.UserPropertyLookup;
 import io.hereabouts.runtime.settings.DurationConverter;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.PrintWriter;
@@ -167,7 +167,7 @@ public final class SubCommand implements Callable<Integer> {
 
     private void report(Mqtt5AsyncClient client, Mqtt5SubAck suback) {
         PrintWriter err = spec.commandLine().getErr();
-        String entities = UserProperties.first(suback.getUserProperties(), names.entities())
+        String entities = UserPropertyLookup.first(suback.getUserProperties(), names.entities())
                 .map(number -> ": " + Plural.entities(Long.parseLong(number)))
                 .orElse("");
         err.println("subscribed as " + client.getConfig().getClientIdentifier().orElseThrow() + entities);

@@ -1,8 +1,8 @@
 package io.hereabouts.cli.common;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
-import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.mqtt.MqttCredentials;
+import io.hereabouts.security.HttpAuthenticator;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientConfig;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.MqttSecurityOptions;
-import io.hereabouts.connectors.MqttSourceConfig;
+import io.hereabouts.connectors.source.mqtt.MqttSourceConfig;
 import io.hereabouts.runtime.mqtt.MqttCredentials;
 import io.hereabouts.runtime.ops.Urls;
 import java.net.InetAddress;

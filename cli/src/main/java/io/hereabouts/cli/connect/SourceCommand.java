@@ -2,10 +2,10 @@ package io.hereabouts.cli.connect;
 
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.connectors.ConnectorConfig;
-import io.hereabouts.connectors.SourceConfig;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.EventWindow;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.kafka.KafkaSourceConfig;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
@@ -116,7 +116,7 @@ public final class SourceCommand extends ConnectorCommand {
         if (from != null && from.isAfter(Instant.now())) {
             throw new InputException("--since is " + from + ", expected a time in the past");
         }
-        return new SourceConfig(
+        return new KafkaSourceConfig(
                 name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 

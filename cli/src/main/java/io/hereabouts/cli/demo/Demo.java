@@ -165,7 +165,8 @@ public final class Demo {
             // traffic is slow, so there is always a jam somewhere.
             double phase = 2 * Math.PI * streets.indexOf(street(entity)) / streets.size();
             double density = 0.5 + 0.4 * Math.sin(phase + n / (40.0 * rate)) + random.nextDouble(-0.1, 0.1);
-            Reading reading = new Reading(String.valueOf(n), (int) (40 * density), (int) (60 - 55 * density));
+            DetectorReading reading =
+                    new DetectorReading(String.valueOf(n), (int) (40 * density), (int) (60 - 55 * density));
             acks.removeIf(CompletableFuture::isDone);
             acks.add(send(client, reading, entity));
         }
@@ -179,7 +180,7 @@ public final class Demo {
         return detector.properties().values().getOrDefault("street", "");
     }
 
-    private CompletableFuture<?> send(Mqtt5AsyncClient client, Reading reading, PhysicalEntity detector) {
+    private CompletableFuture<?> send(Mqtt5AsyncClient client, DetectorReading reading, PhysicalEntity detector) {
         subscribers.forEach(subscriber -> subscriber.publishing(detector.id(), reading));
         published++;
         // A detector sends no location, because its position is in the world model and it never enters a geofence.

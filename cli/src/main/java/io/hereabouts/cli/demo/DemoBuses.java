@@ -10,7 +10,7 @@ import io.hereabouts.cli.demo.town.BusLine;
 import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.runtime.mqtt.UserPropertyLookup;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -154,8 +154,8 @@ final class DemoBuses {
     }
 
     private void received(Mqtt5Publish publish, Consumer<String> print) {
-        String event = String.join(", ", UserProperties.values(publish.getUserProperties(), NAMES.detect()));
-        String entity = UserProperties.first(publish.getUserProperties(), NAMES.entity())
+        String event = String.join(", ", UserPropertyLookup.values(publish.getUserProperties(), NAMES.detect()));
+        String entity = UserPropertyLookup.first(publish.getUserProperties(), NAMES.entity())
                 .orElse("");
         for (Bus bus : buses) {
             if (bus.id.equals(entity)) {

@@ -8,7 +8,7 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
-import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.runtime.mqtt.UserPropertyLookup;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -82,7 +82,7 @@ final class DemoSubscriber {
     }
 
     /** Expects a reading that is about to be published, if its detector matches the subscription. */
-    void publishing(EntityId detector, Reading reading) {
+    void publishing(EntityId detector, DetectorReading reading) {
         if (matches.test(detector)) {
             check.expect(detector.value(), reading);
         }
@@ -93,16 +93,16 @@ final class DemoSubscriber {
     }
 
     private void received(Mqtt5Publish publish, Consumer<String> print) {
-        Optional<Reading> own = publish.getTopic().toString().equals(Demo.TOPIC)
-                ? Reading.parse(publish.getPayloadAsBytes())
+        Optional<DetectorReading> own = publish.getTopic().toString().equals(Demo.TOPIC)
+                ? DetectorReading.parse(publish.getPayloadAsBytes())
                 : Optional.empty();
         if (own.isEmpty()) {
             // Another client has published this message. Its delivery is correct, but is not part of the demo's counts.
             return;
         }
-        String detector = UserProperties.first(publish.getUserProperties(), NAMES.entity())
+        String detector = UserPropertyLookup.first(publish.getUserProperties(), NAMES.entity())
                 .orElse("");
-        List<String> ids = UserProperties.values(publish.getUserProperties(), NAMES.neighborhoodId());
+        List<String> ids = UserPropertyLookup.values(publish.getUserProperties(), NAMES.neighborhoodId());
         check.received(detector, own.get());
         print.accept(String.format(
                 "%-12s %-18s %s%s", name, detector, own.get(), ids.isEmpty() ? "" : "  in " + String.join(", ", ids)));

@@ -13,20 +13,20 @@ import java.util.Map;
  */
 final class ReadingCheck {
 
-    private final Map<String, Deque<Reading>> pendingByDetector = new HashMap<>();
+    private final Map<String, Deque<DetectorReading>> pendingByDetector = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private long expected;
     private long delivered;
 
     /** Expects a reading. Call this method before the reading is published. */
-    synchronized void expect(String detector, Reading reading) {
+    synchronized void expect(String detector, DetectorReading reading) {
         pending(detector).add(reading);
         expected++;
     }
 
-    synchronized void received(String detector, Reading reading) {
+    synchronized void received(String detector, DetectorReading reading) {
         delivered++;
-        Deque<Reading> pending = pending(detector);
+        Deque<DetectorReading> pending = pending(detector);
         if (!pending.contains(reading)) {
             violations.add("reading " + reading.id() + " of " + detector
                     + " is a duplicate, is out of order, or does not match the subscription");
@@ -38,7 +38,7 @@ final class ReadingCheck {
         }
     }
 
-    private Deque<Reading> pending(String detector) {
+    private Deque<DetectorReading> pending(String detector) {
         return pendingByDetector.computeIfAbsent(detector, none -> new ArrayDeque<>());
     }
 

@@ -1,13 +1,13 @@
 package io.hereabouts.cli.replay;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.MqttSecurityOptions;
 import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.connectors.replay.InvalidFileException;
 import io.hereabouts.connectors.replay.LineFormat;
@@ -192,7 +192,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 throw new InputException("--tls, --cafile, --cert and --key: these options need --mqtt");
             }
             StackSettings settings = options.load();
-            Connections.kafka(settings);
+            WorldAccess.kafka(settings);
             PublicationSink sink = KafkaPublicationSink.open(
                     Settings.kafka(settings),
                     Settings.topics(settings),

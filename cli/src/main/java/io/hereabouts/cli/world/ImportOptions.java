@@ -2,7 +2,7 @@ package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.runtime.table.TableSample;
+import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CategoryRule;
 import io.hereabouts.world.importing.ImportRules;
 import io.hereabouts.world.importing.OsmCategories;

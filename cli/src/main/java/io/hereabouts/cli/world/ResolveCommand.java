@@ -1,10 +1,10 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
@@ -73,7 +73,7 @@ public final class ResolveCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         NeighborhoodDescriptor descriptor = descriptor(settings);
         Wiring wiring = Wiring.of(settings);
-        try (WorldSource world = Connections.world(settings, wiring);
+        try (WorldSource world = WorldAccess.world(settings, wiring);
                 RecentPositions positions = wiring.positions()) {
             Resolution resolution = world.world().resolve(descriptor, UnknownReferences.REFUSE, positions);
             print(descriptor, resolution, world.world());

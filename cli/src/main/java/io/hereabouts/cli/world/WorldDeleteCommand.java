@@ -1,11 +1,11 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Terminal;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.Category;
@@ -87,7 +87,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
             ids = Set.of();
         }
         try (WorldTarget target =
-                dryRun || ids.isEmpty() ? WorldTarget.nowhere() : Connections.target(settings, wiring)) {
+                dryRun || ids.isEmpty() ? WorldTarget.nowhere() : WorldAccess.target(settings, wiring)) {
             for (EntityId id : ids) {
                 target.delete(id);
             }
@@ -102,7 +102,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
     private Set<EntityId> known(StackSettings settings, Wiring wiring) throws Exception {
         Set<EntityId> ids = InputException.checked(
                 "", () -> given.stream().map(EntityId::of).collect(Collectors.toCollection(TreeSet::new)));
-        try (WorldSource world = Connections.world(settings, wiring)) {
+        try (WorldSource world = WorldAccess.world(settings, wiring)) {
             Set<EntityId> unknown = world.world().missing(ids).ids();
             if (!unknown.isEmpty()) {
                 throw new InputException("nothing is deleted, because the world does not have "
@@ -119,7 +119,7 @@ final class WorldDeleteCommand implements Callable<Integer> {
         Set<EntityId> ids = new TreeSet<>();
         Map<String, Long> counts = new TreeMap<>();
         Map<String, Long> topCounts = new TreeMap<>();
-        try (WorldSource world = Connections.world(settings, wiring)) {
+        try (WorldSource world = WorldAccess.world(settings, wiring)) {
             world.world().scan(entity -> {
                 if (only == null || entity.isA(only)) {
                     ids.add(entity.id());

@@ -1,9 +1,9 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.Category;
@@ -73,7 +73,7 @@ final class WorldExportCommand implements Callable<Integer> {
         Category only = category();
         StackSettings settings = options.load();
         SortedMap<EntityId, PhysicalEntity> entities = new TreeMap<>();
-        try (WorldSource world = Connections.world(settings, Wiring.of(settings))) {
+        try (WorldSource world = WorldAccess.world(settings, Wiring.of(settings))) {
             world.world().scan(entity -> {
                 if (only == null || entity.isA(only)) {
                     entities.put(entity.id(), entity);

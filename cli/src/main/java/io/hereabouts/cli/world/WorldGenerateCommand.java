@@ -1,8 +1,8 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -46,7 +46,7 @@ final class WorldGenerateCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Town town = Town.generate(seed);
         StackSettings settings = options.load();
-        try (WorldTarget target = Connections.target(settings, Wiring.of(settings))) {
+        try (WorldTarget target = WorldAccess.target(settings, Wiring.of(settings))) {
             for (PhysicalEntity entity : town.entities()) {
                 target.upsert(entity);
             }

@@ -1,12 +1,12 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Terminal;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
@@ -109,7 +109,7 @@ final class WorldImportCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
         Optional<ImportScope> scope = deleteMissing ? Optional.of(new ImportScope()) : Optional.empty();
-        try (WorldTarget target = dryRun ? WorldTarget.nowhere() : Connections.target(settings, wiring)) {
+        try (WorldTarget target = dryRun ? WorldTarget.nowhere() : WorldAccess.target(settings, wiring)) {
             ImportSummary summary;
             Outcome outcome;
             try {
@@ -141,7 +141,7 @@ final class WorldImportCommand implements Callable<Integer> {
 
     private SortedSet<EntityId> missing(StackSettings settings, Wiring wiring, ImportScope scope) throws Exception {
         SortedSet<EntityId> missing;
-        try (WorldSource world = Connections.world(settings, wiring)) {
+        try (WorldSource world = WorldAccess.world(settings, wiring)) {
             missing = WorldImport.missing(world.world(), scope);
         }
         spec.commandLine()

@@ -1,9 +1,9 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.Category;
@@ -52,7 +52,7 @@ final class WorldListCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Category only = category();
         StackSettings settings = options.load();
-        try (WorldSource world = Connections.world(settings, Wiring.of(settings))) {
+        try (WorldSource world = WorldAccess.world(settings, Wiring.of(settings))) {
             if (only == null) {
                 Map<String, Long> counts = new TreeMap<>();
                 world.world().scan(e -> e.categories().forEach(c -> counts.merge(c.path(), 1L, Long::sum)));

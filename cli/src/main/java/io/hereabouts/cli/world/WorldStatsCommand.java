@@ -1,8 +1,8 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -38,7 +38,7 @@ final class WorldStatsCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         StackSettings settings = options.load();
         WorldStatistics.Counter counter = new WorldStatistics.Counter();
-        try (WorldSource world = Connections.world(settings, Wiring.of(settings))) {
+        try (WorldSource world = WorldAccess.world(settings, Wiring.of(settings))) {
             world.world().scan(counter::add);
         }
         print(counter.statistics());

@@ -1,10 +1,10 @@
 package io.hereabouts.cli.world;
 
-import io.hereabouts.cli.common.Connections;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.GeometryRules;
@@ -75,7 +75,7 @@ final class WorldValidateCommand implements Callable<Integer> {
     private Checked world() throws Exception {
         StackSettings settings = options.load();
         long[] counts = new long[2];
-        try (WorldSource world = Connections.world(settings, Wiring.of(settings));
+        try (WorldSource world = WorldAccess.world(settings, Wiring.of(settings));
                 ImportProgressBar bar =
                         ImportProgressBar.showingAllProblems(spec.commandLine().getErr())) {
             world.world().scan(entity -> {

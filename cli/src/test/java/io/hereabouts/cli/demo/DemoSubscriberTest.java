@@ -28,7 +28,7 @@ class DemoSubscriberTest {
         for (String descriptor : List.of(Demo.ONE_STAGE, Demo.TWO_STAGES, Demo.BOOLEAN)) {
             Set<String> members = oracle.resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(descriptor));
             DemoSubscriber subscriber = DemoSubscriber.neighborhood(Mqtt5Client.builder(), "a", descriptor, world);
-            Reading reading = new Reading("1", 10, 50);
+            DetectorReading reading = new DetectorReading("1", 10, 50);
             for (PhysicalEntity detector : town.all("detector")) {
                 subscriber.publishing(detector.id(), reading);
             }

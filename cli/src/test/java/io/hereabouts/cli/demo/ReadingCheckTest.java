@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 
 class ReadingCheckTest {
 
-    private static final Reading FIRST = new Reading("1", 10, 50);
-    private static final Reading SECOND = new Reading("2", 10, 50);
-    private static final Reading OTHER = new Reading("3", 10, 50);
+    private static final DetectorReading FIRST = new DetectorReading("1", 10, 50);
+    private static final DetectorReading SECOND = new DetectorReading("2", 10, 50);
+    private static final DetectorReading OTHER = new DetectorReading("3", 10, 50);
 
     private final ReadingCheck check = new ReadingCheck();
 

@@ -1,6 +1,6 @@
 package io.hereabouts.connectors.replay;
 
-import io.hereabouts.runtime.table.Gzip;
+import io.hereabouts.table.GzipFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ final class ByteLines implements Lines {
     }
 
     static ByteLines of(InputStream raw) throws IOException {
-        return new ByteLines(Gzip.unpacked(raw, BUFFER_BYTES));
+        return new ByteLines(GzipFiles.unpacked(raw, BUFFER_BYTES));
     }
 
     @Override

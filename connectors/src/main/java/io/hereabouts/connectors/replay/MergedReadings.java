@@ -8,17 +8,18 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges several streams of readings, each sorted by {@link Reading#BY_TIME}, into one. A reading that is out of order
- * is returned right after its predecessor in its own stream. All streams are open at once, and each reading costs O(log
- * n) for n streams.
+ * Merges several streams of readings, each sorted by {@link ReplayedReading#BY_TIME}, into one. A reading that is out
+ * of order is returned right after its predecessor in its own stream. All streams are open at once, and each reading
+ * costs O(log n) for n streams.
  */
 final class MergedReadings implements Readings {
 
     private final List<Readings> open = new ArrayList<>();
-    private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::reading, Reading.BY_TIME));
+    private final PriorityQueue<Head> heads =
+            new PriorityQueue<>(Comparator.comparing(Head::reading, ReplayedReading.BY_TIME));
 
     /** The next reading of a stream, together with the rest of that stream. */
-    private record Head(Reading reading, Readings rest) {}
+    private record Head(ReplayedReading reading, Readings rest) {}
 
     interface Opening {
         Readings open() throws IOException;
@@ -47,14 +48,14 @@ final class MergedReadings implements Readings {
     }
 
     private void advance(Readings readings) throws IOException {
-        Reading next = readings.next();
+        ReplayedReading next = readings.next();
         if (next != null) {
             heads.add(new Head(next, readings));
         }
     }
 
     @Override
-    public @Nullable Reading next() throws IOException {
+    public @Nullable ReplayedReading next() throws IOException {
         Head head = heads.poll();
         if (head == null) {
             return null;

@@ -1,6 +1,6 @@
 package io.hereabouts.connectors.replay;
 
-import io.hereabouts.runtime.table.Gzip;
+import io.hereabouts.table.GzipFiles;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class PackedFile {
     private static InputStream gunzipped(Path file) throws IOException {
         InputStream in = Files.newInputStream(file);
         try {
-            return Gzip.unpacked(in, ByteLines.BUFFER_BYTES);
+            return GzipFiles.unpacked(in, ByteLines.BUFFER_BYTES);
         } catch (IOException e) {
             in.close();
             throw e;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts readings by {@link Reading#BY_TIME} in bounded memory, by an external merge sort. Whenever the memory is full,
- * its readings are sorted and written to a temporary file, called a run. Add all readings, and then call
+ * Sorts readings by {@link ReplayedReading#BY_TIME} in bounded memory, by an external merge sort. Whenever the memory
+ * is full, its readings are sorted and written to a temporary file, called a run. Add all readings, and then call
  * {@link #sorted}. Not thread-safe.
  */
 final class ReadingSort implements AutoCloseable {
@@ -24,7 +24,7 @@ final class ReadingSort implements AutoCloseable {
     private final long memory;
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
-    private List<Reading> inMemory = new ArrayList<>();
+    private List<ReplayedReading> inMemory = new ArrayList<>();
     private long bytes;
 
     /**
@@ -38,7 +38,7 @@ final class ReadingSort implements AutoCloseable {
         this.directory = directory;
     }
 
-    void add(Reading reading) throws IOException {
+    void add(ReplayedReading reading) throws IOException {
         inMemory.add(reading);
         bytes += OVERHEAD_BYTES
                 + reading.payload().length()
@@ -52,7 +52,7 @@ final class ReadingSort implements AutoCloseable {
     /** Returns all added readings in order. Call it once, and read the result before this sort is closed. */
     Readings sorted() throws IOException {
         if (files.isEmpty()) {
-            inMemory.sort(Reading.BY_TIME);
+            inMemory.sort(ReplayedReading.BY_TIME);
             return new Listed(inMemory.iterator());
         }
         spill();
@@ -78,7 +78,7 @@ final class ReadingSort implements AutoCloseable {
         }
         Path file = Files.createTempFile(directory, "hereabouts-replay-", ".sort");
         files.add(file);
-        inMemory.sort(Reading.BY_TIME);
+        inMemory.sort(ReplayedReading.BY_TIME);
         SortRun.write(file, inMemory);
         inMemory = new ArrayList<>();
         bytes = 0;
@@ -91,9 +91,9 @@ final class ReadingSort implements AutoCloseable {
         }
     }
 
-    private record Listed(Iterator<Reading> rest) implements Readings {
+    private record Listed(Iterator<ReplayedReading> rest) implements Readings {
         @Override
-        public @Nullable Reading next() {
+        public @Nullable ReplayedReading next() {
             return rest.hasNext() ? rest.next() : null;
         }
 

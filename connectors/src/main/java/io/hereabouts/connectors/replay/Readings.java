@@ -8,7 +8,7 @@ interface Readings extends AutoCloseable {
 
     Readings NONE = new Readings() {
         @Override
-        public @Nullable Reading next() {
+        public @Nullable ReplayedReading next() {
             return null;
         }
 
@@ -18,7 +18,7 @@ interface Readings extends AutoCloseable {
 
     /** Returns the next reading, or null at the end of the stream. */
     @Nullable
-    Reading next() throws IOException;
+    ReplayedReading next() throws IOException;
 
     @Override
     void close() throws IOException;

@@ -116,7 +116,7 @@ public final class Replay {
             long count = 0;
             for (int i = 0; i < config.files().size(); i++) {
                 try (Readings rows = open(i)) {
-                    for (Reading r = rows.next(); r != null; r = rows.next()) {
+                    for (ReplayedReading r = rows.next(); r != null; r = rows.next()) {
                         sort.add(r);
                         if (++count % SORTING_STEP == 0) {
                             progress.sorting(count);
@@ -141,7 +141,7 @@ public final class Replay {
     }
 
     private void sendAll(Readings readings) throws IOException, SinkFailedException, InterruptedException {
-        for (Reading r = readings.next(); r != null; r = readings.next()) {
+        for (ReplayedReading r = readings.next(); r != null; r = readings.next()) {
             if (counters.isOutOfOrder(r.eventTime())) {
                 counters.warning(config.files().get(r.file()), r.line(), RowWarning.OUT_OF_ORDER);
             }

@@ -43,7 +43,7 @@ final class RowMapper {
 
     /** The outcome of a row. Only a mapping with {@code each} gives several readings, or readings and a problem. */
     static final class Result {
-        final List<Reading> readings = new ArrayList<>(1);
+        final List<ReplayedReading> readings = new ArrayList<>(1);
         final List<RowWarning> warnings = new ArrayList<>();
 
         /** The event times that are outside the window. */
@@ -129,7 +129,7 @@ final class RowMapper {
         result.readings.add(reading(derived, input.row, time));
     }
 
-    private Reading reading(Derived derived, Row row, long time) {
+    private ReplayedReading reading(Derived derived, Row row, long time) {
         Metadata metadata = derived.metadata();
         EntityId entity = Objects.requireNonNull(metadata.entity());
         boolean isCopy = !row.kafka.isMissingNode() && mapping.isJson() && mapping.keepsPayload();
@@ -139,7 +139,7 @@ final class RowMapper {
         String id = ids.of(row.number, entity, derived.topic(), row.bytes, suffix);
         var at = metadata.location();
         Location location = at != null ? at.location() : metadata.hasRejectedPosition() ? NO_FIX : null;
-        return new Reading(
+        return new ReplayedReading(
                 time, file, row.number, entity, derived.topic(), id, payload, location, at == null ? 0 : at.accuracy());
     }
 

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one file, and converts each row within a window of event times into a {@link Reading}. Invalid lines are passed
- * to a listener and skipped. Not thread-safe.
+ * Reads one file, and converts each row within a window of event times into a {@link ReplayedReading}. Invalid lines
+ * are passed to a listener and skipped. Not thread-safe.
  */
 final class RowReader implements Readings {
 
@@ -35,7 +35,7 @@ final class RowReader implements Readings {
     private final Map<String, String> ofName;
     private final RowMapper mapper;
     private final LineParser parser;
-    private final Deque<Reading> pending = new ArrayDeque<>();
+    private final Deque<ReplayedReading> pending = new ArrayDeque<>();
 
     private RowReader(Path file, int index, Lines lines, RowMapping mapping, EventWindow window, Listener listener)
             throws IOException {
@@ -102,7 +102,7 @@ final class RowReader implements Readings {
      * @throws InterruptedIOException if the thread is interrupted
      */
     @Override
-    public @Nullable Reading next() throws IOException {
+    public @Nullable ReplayedReading next() throws IOException {
         try {
             return nextReading();
         } catch (DamagedFileException e) {
@@ -111,7 +111,7 @@ final class RowReader implements Readings {
         }
     }
 
-    private @Nullable Reading nextReading() throws IOException {
+    private @Nullable ReplayedReading nextReading() throws IOException {
         while (pending.isEmpty()) {
             byte[] line = read();
             if (line == null) {

@@ -26,10 +26,10 @@ final class SortRun implements Readings {
         this.in = in;
     }
 
-    static void write(Path file, List<Reading> readings) throws IOException {
+    static void write(Path file, List<ReplayedReading> readings) throws IOException {
         try (DataOutputStream out =
                 new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES))) {
-            for (Reading reading : readings) {
+            for (ReplayedReading reading : readings) {
                 write(out, reading);
             }
         }
@@ -39,7 +39,7 @@ final class SortRun implements Readings {
         return new SortRun(new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)));
     }
 
-    private static void write(DataOutputStream out, Reading r) throws IOException {
+    private static void write(DataOutputStream out, ReplayedReading r) throws IOException {
         out.writeLong(r.eventTime());
         out.writeInt(r.file());
         out.writeLong(r.line());
@@ -58,7 +58,7 @@ final class SortRun implements Readings {
     }
 
     @Override
-    public @Nullable Reading next() throws IOException {
+    public @Nullable ReplayedReading next() throws IOException {
         long eventTime;
         try {
             eventTime = in.readLong();
@@ -67,7 +67,7 @@ final class SortRun implements Readings {
         }
         int file = in.readInt();
         long line = in.readLong();
-        return new Reading(
+        return new ReplayedReading(
                 eventTime,
                 file,
                 line,

@@ -22,10 +22,10 @@ class ReadingSortTest {
     @Test
     void shouldSortInMemoryAndOverFilesAlikeAndLeaveNoFileBehind() throws IOException {
         SplittableRandom random = new SplittableRandom(5);
-        List<Reading> readings = new ArrayList<>();
+        List<ReplayedReading> readings = new ArrayList<>();
         for (int line = 2; line < 20_000; line++) {
             String id = "é" + random.nextInt(50);
-            readings.add(new Reading(
+            readings.add(new ReplayedReading(
                     random.nextLong(-1_000, 1_000),
                     random.nextInt(3),
                     line,
@@ -36,7 +36,8 @@ class ReadingSortTest {
                     line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90)),
                     line % 3));
         }
-        List<Reading> expected = readings.stream().sorted(Reading.BY_TIME).toList();
+        List<ReplayedReading> expected =
+                readings.stream().sorted(ReplayedReading.BY_TIME).toList();
 
         assertThat(sorted(readings, 1L << 30, 0)).isEqualTo(expected);
         assertThat(sorted(readings, 1L << 20, 5)).isEqualTo(expected);
@@ -46,14 +47,14 @@ class ReadingSortTest {
         }
     }
 
-    private List<Reading> sorted(List<Reading> readings, long memory, int files) throws IOException {
+    private List<ReplayedReading> sorted(List<ReplayedReading> readings, long memory, int files) throws IOException {
         try (ReadingSort sort = new ReadingSort(memory, directory)) {
-            for (Reading reading : readings) {
+            for (ReplayedReading reading : readings) {
                 sort.add(reading);
             }
-            List<Reading> all = new ArrayList<>();
+            List<ReplayedReading> all = new ArrayList<>();
             try (Readings sorted = sort.sorted()) {
-                for (Reading r = sorted.next(); r != null; r = sorted.next()) {
+                for (ReplayedReading r = sorted.next(); r != null; r = sorted.next()) {
                     all.add(r);
                 }
             }

@@ -1,6 +1,5 @@
 package io.hereabouts.console.config;
 
-import io.hereabouts.edgeapi.security.SecuritySettings;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.PemFiles;
@@ -11,6 +10,7 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.security.SecuritySettings;
 import io.hereabouts.world.ResolutionLimits;
 import java.net.URI;
 import java.net.URISyntaxException;

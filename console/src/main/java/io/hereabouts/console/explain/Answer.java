@@ -1,8 +1,8 @@
 package io.hereabouts.console.explain;
 
-import io.hereabouts.edgeapi.admin.ClientInfo;
-import io.hereabouts.edgeapi.admin.RuleReport;
-import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.ClientInfo;
+import io.hereabouts.edgeapi.RuleReport;
+import io.hereabouts.edgeapi.SubscriptionChecks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.hereabouts.console.explain;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.hereabouts.edgeapi.admin.Step;
-import io.hereabouts.edgeapi.admin.Step.Check;
-import io.hereabouts.edgeapi.admin.Step.Result;
-import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.Step;
+import io.hereabouts.edgeapi.Step.Check;
+import io.hereabouts.edgeapi.Step.Result;
+import io.hereabouts.edgeapi.SubscriptionChecks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.hereabouts.console.explain;
 
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
-import io.hereabouts.edgeapi.admin.Step;
-import io.hereabouts.edgeapi.admin.Step.Check;
-import io.hereabouts.edgeapi.admin.Step.Result;
+import io.hereabouts.edgeapi.Step;
+import io.hereabouts.edgeapi.Step.Check;
+import io.hereabouts.edgeapi.Step.Result;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
@@ -15,7 +15,7 @@ import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.explaining.Finding;
-import io.hereabouts.world.explaining.Membership;
+import io.hereabouts.world.explaining.MembershipExplainer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -83,7 +83,7 @@ final class WorldReasons {
         deadline = Objects.requireNonNullElseGet(
                 deadline, () -> MONOTONIC.instant().plus(TIME_LIMIT));
         try {
-            Membership membership = new Membership(
+            MembershipExplainer membership = new MembershipExplainer(
                     world.open(),
                     parser.parse(MovingReferences.unmark(descriptor)),
                     MovingReferences.isMarked(descriptor) ? positions : PositionSource.NONE);

@@ -8,18 +8,18 @@ import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
 import io.hereabouts.console.world.WorldIndex;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryPage;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
 import io.hereabouts.history.HistoryQueries.Visit;
 import io.hereabouts.history.HistoryQueries.VisitSelection;
-import io.hereabouts.history.Page;
 import io.hereabouts.history.RecordedEvent;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Spelling;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.math.BigDecimal;
@@ -70,7 +70,7 @@ final class EventEndpoints {
         answer.warnIfEmpty(() -> unknownRule(request, history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
-            Page<Visit> page = history.visits(visits, Pages.cursor(after), limit);
+            HistoryPage<Visit> page = history.visits(visits, Pages.cursor(after), limit);
             Map<String, String> names = names(page.items().stream().map(Visit::geofence), request, answer);
             return Pages.Items.of(page.items(), page.hasMore(), visit -> json(visit, names), Visit::cursor);
         });
@@ -127,7 +127,7 @@ final class EventEndpoints {
             answer.warnIfEmpty(() -> unknownRule(request, history, "rule", events.rule()));
         }
         answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
-            Page<ListedEvent> page =
+            HistoryPage<ListedEvent> page =
                     history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();
             Map<String, String> names = names(

@@ -5,14 +5,13 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.PayloadJson;
 import io.hereabouts.console.state.QueryParser;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryPage;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.HistoryQueries.Presence;
 import io.hereabouts.history.Measure;
 import io.hereabouts.history.MessageSelection;
-import io.hereabouts.history.Page;
 import io.hereabouts.history.Series;
 import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
@@ -30,6 +29,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
@@ -72,7 +72,7 @@ final class MessageEndpoints {
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
         answer.warnIfEmpty(() -> otherDay(history, entity, range));
         answer.send(coverage(history, entity, parameters), (after, limit) -> {
-            Page<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
+            HistoryPage<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
             List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
             return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
         });
@@ -110,7 +110,7 @@ final class MessageEndpoints {
                         parameters.read("within", GeofenceCodec::readSent).orElse(null)));
         answer.send(coverage(history, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
-            Page<Presence> page = history.entities(area, range, last, limit);
+            HistoryPage<Presence> page = history.entities(area, range, last, limit);
             return Pages.Items.of(
                     page.items(),
                     page.hasMore(),

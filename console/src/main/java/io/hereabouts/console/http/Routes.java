@@ -1,10 +1,10 @@
 package io.hereabouts.console.http;
 
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.filter.FilterBuilder.TooLargeException;
@@ -49,8 +49,8 @@ public final class Routes {
     private final Logins logins;
 
     /**
-     * Limits the concurrent API requests to 128, so that enough of the server's 250 threads remain for logins and static
-     * files.
+     * Limits the concurrent API requests to 128, so that enough of the server's 250 threads remain for logins and
+     * static files.
      */
     private final Shares requests = new Shares("requests", 128, Duration.ZERO);
 

@@ -7,7 +7,7 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.mqtt.PayloadText;
-import io.hereabouts.runtime.mqtt.UserProperties;
+import io.hereabouts.runtime.mqtt.UserPropertyLookup;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -89,7 +89,7 @@ record LiveMessage(
     }
 
     static Stream<String> values(Mqtt5Publish publish, String name) {
-        return UserProperties.values(publish.getUserProperties(), name).stream();
+        return UserPropertyLookup.values(publish.getUserProperties(), name).stream();
     }
 
     private static String base64(ByteBuffer bytes) {

@@ -2,12 +2,9 @@ package io.hereabouts.console.live;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.console.world.Feature;
+import io.hereabouts.console.world.EntityFeature;
 import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
-import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
-import io.hereabouts.edgeapi.security.Permission;
-import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -26,6 +23,9 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.subscription.ConstraintParser;
+import io.hereabouts.security.HttpAuthenticator.Caller;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
@@ -71,7 +71,11 @@ public final class ResolveApi {
     private record Resolved(long worldVersion, int count, List<String> warnings, List<ResolvedStage> stages) {}
 
     private record ResolvedStage(
-            int count, boolean selected, boolean moving, List<Feature> references, List<Feature> features) {}
+            int count,
+            boolean selected,
+            boolean moving,
+            List<EntityFeature> references,
+            List<EntityFeature> features) {}
 
     private record Asked(@Nullable Map<String, String> properties, @Nullable String location) {}
 
@@ -126,10 +130,10 @@ public final class ResolveApi {
         int bytes = FEATURE_BYTES / 2 / descriptor.stages().size();
         for (int i = 0; i < descriptor.stages().size(); i++) {
             Stage stage = descriptor.stages().get(i);
-            List<Feature> references = new ArrayList<>(features(index, stage.named(), resolution, bytes));
+            List<EntityFeature> references = new ArrayList<>(features(index, stage.named(), resolution, bytes));
             for (Reference reference : stage.references()) {
                 if (reference instanceof Reference.ToGeometry inline) {
-                    references.add(Feature.of(GeometryCodec.readWkt(inline.wkt())));
+                    references.add(EntityFeature.of(GeometryCodec.readWkt(inline.wkt())));
                 }
             }
             List<EntityId> ids = resolution.stages().get(i);
@@ -150,13 +154,14 @@ public final class ResolveApi {
         return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
     }
 
-    private static List<Feature> features(WorldIndex index, List<EntityId> ids, Resolution resolution, int bytes) {
+    private static List<EntityFeature> features(
+            WorldIndex index, List<EntityId> ids, Resolution resolution, int bytes) {
         return new AnswerBudget(Request.JSON, bytes)
                 .take(ids.stream()
                         .limit(MAX_FEATURES)
                         .map(index::entity)
                         .filter(Optional::isPresent)
-                        .map(entity -> Feature.of(placed(entity.orElseThrow(), resolution))));
+                        .map(entity -> EntityFeature.of(placed(entity.orElseThrow(), resolution))));
     }
 
     /** Returns the entity without its properties, and at its position if it is a moving reference. */

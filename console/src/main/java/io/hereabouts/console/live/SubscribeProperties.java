@@ -2,11 +2,11 @@ package io.hereabouts.console.live;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.ConstraintParser;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

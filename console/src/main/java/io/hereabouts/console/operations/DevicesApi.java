@@ -1,15 +1,15 @@
 package io.hereabouts.console.operations;
 
-import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
+import static io.hereabouts.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.POST;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.edgeapi.admin.Edges;
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.Edges;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.PublishRule;
@@ -18,8 +18,8 @@ import io.hereabouts.rules.guess.RuleGuess;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
-import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.hereabouts.console.operations;
 
-import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
+import static io.hereabouts.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.POST;
@@ -11,15 +11,15 @@ import io.hereabouts.console.explain.Explanation;
 import io.hereabouts.console.explain.Question;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.edgeapi.admin.Disclosure;
-import io.hereabouts.edgeapi.admin.EdgeClient;
-import io.hereabouts.edgeapi.admin.EdgeSummary;
-import io.hereabouts.edgeapi.admin.Edges;
+import io.hereabouts.edgeapi.Disclosure;
+import io.hereabouts.edgeapi.EdgeClient;
+import io.hereabouts.edgeapi.EdgeSummary;
+import io.hereabouts.edgeapi.Edges;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
-import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import java.time.Clock;

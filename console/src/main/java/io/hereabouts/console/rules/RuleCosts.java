@@ -2,8 +2,8 @@ package io.hereabouts.console.rules;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.rules.RuleNeighborhood;
-import io.hereabouts.runtime.kafka.RuleProblem;
-import io.hereabouts.world.Membership;
+import io.hereabouts.schemas.status.RuleProblem;
+import io.hereabouts.world.PlaceMembers;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
@@ -80,11 +80,11 @@ record RuleCosts(WorldModel world, ResolutionLimits limits, LongSupplier nanos) 
     private int sizeOf(RuleNeighborhood rule, int free) throws UnresolvableException, WorldUnavailableException {
         List<EntityId> selected = world.resolve(rule.descriptor()).selected();
         if (rule.members() != null) {
-            return Membership.estimate(world, selected, rule.members(), free);
+            return PlaceMembers.estimate(world, selected, rule.members(), free);
         }
         if (rule.isAggregate()) {
             // The places are the geofences of a collection, which has counted them already.
-            Membership.checkCount(selected.size());
+            PlaceMembers.checkCount(selected.size());
             return 0;
         }
         return selected.size();

@@ -1,6 +1,6 @@
 package io.hereabouts.console.rules;
 
-import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
+import static io.hereabouts.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.PATCH;
@@ -13,7 +13,6 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.rules.RefusedRulesException.Problem;
-import io.hereabouts.edgeapi.security.Audit;
 import io.hereabouts.rules.RuleNeighborhood;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesSchema;
@@ -28,8 +27,9 @@ import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
-import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.schemas.status.RuleProblem;
+import io.hereabouts.security.Audit;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.hereabouts.console.rules;
 
-import static io.hereabouts.edgeapi.security.Permission.ADMINISTER;
+import static io.hereabouts.security.Permission.ADMINISTER;
 import static io.javalin.http.HandlerType.POST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

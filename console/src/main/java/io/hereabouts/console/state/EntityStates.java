@@ -12,5 +12,5 @@ public interface EntityStates {
      * Returns the entities whose id is greater than or equal to {@code id}, sorted by id. The stream is not a snapshot:
      * it reads each entity's current state when it reaches that entity.
      */
-    Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException;
+    Stream<StatePage.Match> from(String id) throws WorldUnavailableException, InterruptedException;
 }

@@ -3,7 +3,6 @@ package io.hereabouts.console.state;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
@@ -13,7 +12,6 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.kafka.TrackerStatus;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
@@ -24,6 +22,8 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.status.TrackerStatus;
+import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
@@ -150,7 +150,7 @@ public final class LatestState implements AutoCloseable {
         joinWorld(warnings);
         VisibleStates rows = rows(caller);
         ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
-        Page page;
+        StatePage page;
         try {
             page = query.run(rows, deadline("narrow the query with within or bbox"), collection.putArray("features"));
         } catch (TooComplexException e) {
@@ -298,7 +298,7 @@ public final class LatestState implements AutoCloseable {
             }
 
             @Override
-            public Stream<Page.Match> from(String id) throws WorldUnavailableException, InterruptedException {
+            public Stream<StatePage.Match> from(String id) throws WorldUnavailableException, InterruptedException {
                 awaitLoaded();
                 join.update();
                 return rows.from(id);

@@ -81,7 +81,8 @@ final class Markers {
     /**
      * Returns the markers for a view of the map.
      *
-     * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each request
+     * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each
+     *     request
      */
     static List<Marker> of(List<StateRow> entities, BoundingBox viewport) {
         if (entities.size() <= MAX) {

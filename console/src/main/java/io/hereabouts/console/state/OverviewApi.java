@@ -5,8 +5,8 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.security.Permission;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
 

@@ -2,9 +2,7 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
-import io.hereabouts.console.state.Page.Cursor;
-import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
-import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.console.state.StatePage.Cursor;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -17,6 +15,8 @@ import io.hereabouts.model.text.Decimals;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.security.HttpAuthenticator.Caller;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
@@ -90,7 +90,7 @@ public final class QueryParser {
         Category category = read("category", Category::of).orElse(null);
         StatusFilter status = new StatusFilter(flag("silent"), flag("alarmed"));
         EntityId inside = read("inside", EntityId::of).orElse(null);
-        Selection.Filter filter = read("filter", this::filter).orElse(null);
+        StateConditions.Filter filter = read("filter", this::filter).orElse(null);
 
         List<SearchArea> areas = new ArrayList<>();
         read("bbox", QueryParser::boundingBox).map(SearchArea::of).ifPresent(areas::add);
@@ -111,7 +111,7 @@ public final class QueryParser {
         }
         String prefix = parameters.getOrDefault("prefix", "");
         return new StateQuery(
-                new Selection(areas, members, prefix, category, inside, notBefore, status, filter),
+                new StateConditions(areas, members, prefix, category, inside, notBefore, status, filter),
                 origin,
                 after,
                 limit);
@@ -122,7 +122,7 @@ public final class QueryParser {
      * {@code inside} are checked only if the page is empty and the caller has the permission {@code read-world}. The
      * parameter {@code filter} is checked only if the page is the whole result.
      */
-    List<String> warnings(StateQuery query, Page page) throws WorldUnavailableException {
+    List<String> warnings(StateQuery query, StatePage page) throws WorldUnavailableException {
         List<CategoryWarning> warnings = new ArrayList<>(categoryWarnings);
         Category category = query.selection().category();
         if (category != null && page.matches().isEmpty() && caller.may(Permission.READ_WORLD)) {
@@ -138,19 +138,19 @@ public final class QueryParser {
                 && world.entity(inside).isEmpty()) {
             lines.add("inside: unknown entity '" + inside + "'");
         }
-        Selection.Filter filter = query.selection().filter();
+        StateConditions.Filter filter = query.selection().filter();
         if (filter != null && !parameters.containsKey("after") && page.next() == null) {
             filter.warning().ifPresent(lines::add);
         }
         return lines;
     }
 
-    private Selection.Filter filter(String expression) {
+    private StateConditions.Filter filter(String expression) {
         ContentFilter filter = ContentFilter.ofState(expression);
         if (filter.readsProperties()) {
             caller.require(Permission.READ_WORLD);
         }
-        return new Selection.Filter(filter, caller.may(Permission.READ_WORLD));
+        return new StateConditions.Filter(filter, caller.may(Permission.READ_WORLD));
     }
 
     /**

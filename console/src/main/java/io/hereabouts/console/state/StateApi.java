@@ -2,13 +2,13 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.edgeapi.security.Audit;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.security.Audit;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import io.javalin.http.HandlerType;

@@ -3,8 +3,8 @@ package io.hereabouts.console.state;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.common.collect.Streams;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.state.Page.Cursor;
-import io.hereabouts.console.state.Page.Match;
+import io.hereabouts.console.state.StatePage.Cursor;
+import io.hereabouts.console.state.StatePage.Match;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
@@ -30,7 +30,7 @@ public final class StateQuery {
      */
     private static final int MAX_SORTED = 20_000;
 
-    private final Selection selection;
+    private final StateConditions selection;
     private final @Nullable Location origin;
     private final Cursor after;
     private final int limit;
@@ -41,14 +41,14 @@ public final class StateQuery {
      * @param origin the location by whose distance the entities are sorted; null to sort them by id
      * @param after the position in the result at which the previous page ended
      */
-    StateQuery(Selection selection, @Nullable Location origin, Cursor after, int limit) {
+    StateQuery(StateConditions selection, @Nullable Location origin, Cursor after, int limit) {
         this.selection = selection;
         this.origin = origin;
         this.after = after;
         this.limit = limit;
     }
 
-    Selection selection() {
+    StateConditions selection() {
         return selection;
     }
 
@@ -58,7 +58,7 @@ public final class StateQuery {
      *
      * @throws TooComplexException if the budget is exceeded before the search has made any progress
      */
-    Page run(VisibleStates states, WorkBudget budget) {
+    StatePage run(VisibleStates states, WorkBudget budget) {
         return run(states, budget, match -> true);
     }
 
@@ -66,7 +66,7 @@ public final class StateQuery {
      * Runs the query like {@link #run(VisibleStates, WorkBudget)}, and adds a Feature for each match to an array. The
      * page also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
      */
-    Page run(VisibleStates states, WorkBudget budget, ArrayNode features) {
+    StatePage run(VisibleStates states, WorkBudget budget, ArrayNode features) {
         AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
         return run(states, budget, match -> {
             boolean fits = !bytes.isSpent();
@@ -77,7 +77,7 @@ public final class StateQuery {
         });
     }
 
-    private Page run(VisibleStates states, WorkBudget budget, Predicate<Match> accepts) {
+    private StatePage run(VisibleStates states, WorkBudget budget, Predicate<Match> accepts) {
         PageBuilder page = new PageBuilder(accepts);
         try {
             if (origin == null) {
@@ -91,7 +91,7 @@ public final class StateQuery {
             }
             page.hasMore = true;
         }
-        return new Page(page.matches, page.hasMore ? page.reached : null);
+        return new StatePage(page.matches, page.hasMore ? page.reached : null);
     }
 
     private void findNearest(VisibleStates states, Location from, WorkBudget budget, PageBuilder page) {

@@ -55,7 +55,7 @@ final class StateRow {
     private final List<Presence> geofences;
     private final List<String> silent;
     private final List<RaisedAlarm> alarms;
-    private final Payloads payloads;
+    private final LastPayloads payloads;
     private final @Nullable PhysicalEntity physical;
     private final short serial;
 
@@ -67,7 +67,7 @@ final class StateRow {
      * @param serial a number that differs among rows created at about the same time. {@link PlaceIndex} uses it to
      *     spread entities at the same point over several leaves.
      */
-    StateRow(String id, EntityState state, Payloads payloads, @Nullable PhysicalEntity physical, short serial) {
+    StateRow(String id, EntityState state, LastPayloads payloads, @Nullable PhysicalEntity physical, short serial) {
         StateFix fix = state.getFix();
         this.id = id;
         this.lastHeard = state.getLastHeard();
@@ -190,7 +190,7 @@ final class StateRow {
         return !alarms.isEmpty();
     }
 
-    Payloads payloads() {
+    LastPayloads payloads() {
         return payloads;
     }
 

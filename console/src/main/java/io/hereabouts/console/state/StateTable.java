@@ -46,8 +46,8 @@ public final class StateTable implements StateFollower.Table {
     // The remaining fields are guarded by this object's monitor.
 
     /** The payloads of each group that are in memory, the least recently written first. */
-    private final List<Set<Payloads>> payloads =
-            Stream.<Set<Payloads>>generate(LinkedHashSet::new).limit(GROUPS).toList();
+    private final List<Set<LastPayloads>> payloads =
+            Stream.<Set<LastPayloads>>generate(LinkedHashSet::new).limit(GROUPS).toList();
 
     private final long[] groupBytes = new long[GROUPS];
     private long payloadBytes;
@@ -100,7 +100,7 @@ public final class StateTable implements StateFollower.Table {
         } else if (after != null) {
             requestLookup(after.id());
         }
-        if (after != null && !after.payloads().equals(Payloads.NONE)) {
+        if (after != null && !after.payloads().equals(LastPayloads.NONE)) {
             retain(after.payloads());
         }
     }
@@ -111,7 +111,7 @@ public final class StateTable implements StateFollower.Table {
         if (fix != null && !Location.isValid(fix.getLon(), fix.getLat())) {
             throw new UndecodableException("the fix is outside lon -180..180, lat -90..90");
         }
-        Payloads kept = state.getPayloads().isEmpty() ? Payloads.NONE : new Payloads(value, group);
+        LastPayloads kept = state.getPayloads().isEmpty() ? LastPayloads.NONE : new LastPayloads(value, group);
         // The map keeps the original key object, so the new row reuses that string to save memory.
         return before == null
                 ? new StateRow(id, state, kept, null, serial++)
@@ -148,7 +148,7 @@ public final class StateTable implements StateFollower.Table {
         return alarmed;
     }
 
-    private void retain(Payloads added) {
+    private void retain(LastPayloads added) {
         payloads.get(added.group()).add(added);
         groupBytes[added.group()] += added.bytes();
         payloadBytes += added.bytes();
@@ -157,14 +157,14 @@ public final class StateTable implements StateFollower.Table {
             for (int group = 1; group < GROUPS; group++) {
                 largest = groupBytes[group] > groupBytes[largest] ? group : largest;
             }
-            Payloads oldest = payloads.get(largest).iterator().next();
+            LastPayloads oldest = payloads.get(largest).iterator().next();
             release(oldest);
             oldest.evict();
             evicted++;
         }
     }
 
-    private void release(Payloads removed) {
+    private void release(LastPayloads removed) {
         if (payloads.get(removed.group()).remove(removed)) {
             groupBytes[removed.group()] -= removed.bytes();
             payloadBytes -= removed.bytes();

@@ -61,8 +61,8 @@ final class VisibleStates implements EntityStates {
     }
 
     @Override
-    public Stream<Page.Match> from(String id) {
-        return Streams.stream(rowsFrom(id).iterator()).map(row -> new Page.Match(row, OptionalDouble.empty()));
+    public Stream<StatePage.Match> from(String id) {
+        return Streams.stream(rowsFrom(id).iterator()).map(row -> new StatePage.Match(row, OptionalDouble.empty()));
     }
 
     @Override

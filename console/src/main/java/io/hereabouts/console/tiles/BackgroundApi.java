@@ -2,8 +2,8 @@ package io.hereabouts.console.tiles;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.security.Permission;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.io.InputStream;

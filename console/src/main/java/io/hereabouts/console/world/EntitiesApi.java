@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.Clusters;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -13,6 +12,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldStatistics;
@@ -176,8 +176,8 @@ public final class EntitiesApi {
         return new Places(page.items(), page.next());
     }
 
-    private Feature put(Request request) throws WorldUnavailableException, InterruptedException {
-        PhysicalEntity entity = Feature.read(id(request), request.body(JsonNode.class));
+    private EntityFeature put(Request request) throws WorldUnavailableException, InterruptedException {
+        PhysicalEntity entity = EntityFeature.read(id(request), request.body(JsonNode.class));
         synchronized (this) {
             EntityTag.checkPreconditions(request, entity.id(), world.entity(entity.id()));
             apply(ChangeSet.upsert(List.of(entity)));
@@ -185,10 +185,10 @@ public final class EntitiesApi {
         return tagged(request, entity);
     }
 
-    private synchronized @Nullable Feature patch(Request request)
+    private synchronized @Nullable EntityFeature patch(Request request)
             throws WorldUnavailableException, InterruptedException {
         Optional<PhysicalEntity> stored = toChange(request);
-        UnaryOperator<PhysicalEntity> patch = Feature.patch(request.body(JsonNode.class));
+        UnaryOperator<PhysicalEntity> patch = EntityFeature.patch(request.body(JsonNode.class));
         if (stored.isEmpty()) {
             return null;
         }
@@ -205,9 +205,9 @@ public final class EntitiesApi {
         return null;
     }
 
-    private static Feature tagged(Request request, PhysicalEntity entity) {
+    private static EntityFeature tagged(Request request, PhysicalEntity entity) {
         request.http().header("ETag", EntityTag.of(entity));
-        return Feature.of(entity);
+        return EntityFeature.of(entity);
     }
 
     /**

@@ -1,11 +1,11 @@
 package io.hereabouts.console.world;
 
 import io.hereabouts.console.http.Request;
-import io.hereabouts.edgeapi.security.Permission;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.security.Permission;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -23,7 +23,7 @@ final class EntityTag {
      * entity.
      */
     static String of(PhysicalEntity entity) {
-        return "\"" + UUID.nameUUIDFromBytes(AnswerBudget.write(Request.JSON, Feature.of(entity))) + "\"";
+        return "\"" + UUID.nameUUIDFromBytes(AnswerBudget.write(Request.JSON, EntityFeature.of(entity))) + "\"";
     }
 
     /**

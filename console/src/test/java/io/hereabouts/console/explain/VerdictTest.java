@@ -3,10 +3,10 @@ package io.hereabouts.console.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.console.explain.Verdict.Outcome;
-import io.hereabouts.edgeapi.admin.Step;
-import io.hereabouts.edgeapi.admin.Step.Check;
-import io.hereabouts.edgeapi.admin.Step.Result;
-import io.hereabouts.edgeapi.admin.SubscriptionChecks;
+import io.hereabouts.edgeapi.Step;
+import io.hereabouts.edgeapi.Step.Check;
+import io.hereabouts.edgeapi.Step.Result;
+import io.hereabouts.edgeapi.SubscriptionChecks;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.password4j.BcryptFunction;
 import io.hereabouts.console.config.ConsoleConfig;
-import io.hereabouts.edgeapi.security.AccessControl;
-import io.hereabouts.edgeapi.security.Audit;
-import io.hereabouts.edgeapi.security.HttpAuthenticator;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.security.AccessControl;
+import io.hereabouts.security.Audit;
+import io.hereabouts.security.HttpAuthenticator;
 import io.javalin.http.HandlerType;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -37,7 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests logins, and the requests of those who are logged in, on an HTTP server that has no Kafka and no edge behind it. */
+/**
+ * Tests logins, and the requests of those who are logged in, on an HTTP server that has no Kafka and no edge behind it.
+ */
 class LoginsTest {
 
     private static final String HASH = hash("secret");

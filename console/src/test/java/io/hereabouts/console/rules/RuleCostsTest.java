@@ -10,7 +10,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.world.ChangeSet;
-import io.hereabouts.world.Membership;
+import io.hereabouts.world.PlaceMembers;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.time.Duration;
@@ -69,7 +69,7 @@ class RuleCostsTest {
     @Test
     void shouldRefuseAnAggregateOnACollectionWithTooManyGeofences() throws Exception {
         InMemoryWorld large = new InMemoryWorld(ResolutionLimits.DEFAULT);
-        large.apply(ChangeSet.upsert(IntStream.rangeClosed(0, Membership.MAX_PLACES)
+        large.apply(ChangeSet.upsert(IntStream.rangeClosed(0, PlaceMembers.MAX_PLACES)
                 .mapToObj(number -> point("site/" + number))
                 .toList()));
         String counted = collections(SITES) + "\naggregates: {vans: {collection: sites}}";

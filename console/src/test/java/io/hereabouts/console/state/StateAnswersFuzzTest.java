@@ -121,11 +121,18 @@ class StateAnswersFuzzTest {
 
     private static List<JsonNode> answers(StateTable table) throws Exception {
         List<JsonNode> answers = new ArrayList<>(OgcAnswers.about(table.visibleIn(EntityScope.ALL), "van/0"));
-        Selection filtered = new Selection(
-                List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, new Selection.Filter(FILTER, true));
-        for (Selection selection : List.of(Selection.ALL, filtered)) {
+        StateConditions filtered = new StateConditions(
+                List.of(),
+                null,
+                "",
+                null,
+                null,
+                Long.MIN_VALUE,
+                StatusFilter.ANY,
+                new StateConditions.Filter(FILTER, true));
+        for (StateConditions selection : List.of(StateConditions.ALL, filtered)) {
             ArrayNode features = JsonNodeFactory.instance.arrayNode();
-            new StateQuery(selection, null, Page.Cursor.START, QueryParser.MAX_LIMIT)
+            new StateQuery(selection, null, StatePage.Cursor.START, QueryParser.MAX_LIMIT)
                     .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
             answers.add(features);
         }

@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.state.Page.Match;
-import io.hereabouts.edgeapi.security.HttpAuthenticator.Caller;
-import io.hereabouts.edgeapi.security.Permission;
+import io.hereabouts.console.state.StatePage.Match;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
@@ -26,6 +24,8 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.security.HttpAuthenticator.Caller;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.ResolutionLimits;
@@ -258,11 +258,11 @@ class StateQueryTest {
         }
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
 
-        Page page = parse("limit=400", null).run(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
+        StatePage page = parse("limit=400", null).run(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
 
         assertThat(Request.JSON.writeValueAsBytes(features).length).isBetween(4 << 20, 5 << 20);
         assertThat(page.next())
-                .extracting(Page.Cursor::id)
+                .extracting(StatePage.Cursor::id)
                 .isEqualTo(features.get(features.size() - 1).path("id").asText());
     }
 
@@ -303,10 +303,10 @@ class StateQueryTest {
         }
         String query = "filter=entity == 'van/39'";
 
-        Page first =
+        StatePage first =
                 parse(query, null).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
         StateQuery rest = parse(query + "&after=" + first.next(), null);
-        Page second = rest.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
+        StatePage second = rest.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED.limitedTo(200, "late"));
 
         assertThat(first.matches()).isEmpty();
         assertThat(second.matches()).extracting(Match::id).containsExactly("van/39");
@@ -464,7 +464,7 @@ class StateQueryTest {
     /** Runs a query and returns the matches of all its pages. */
     private List<Match> matches(String query, @Nullable NeighborhoodDescriptor descriptor) throws Exception {
         join.update();
-        Page page = parse(query, descriptor).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
+        StatePage page = parse(query, descriptor).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
         List<Match> all = new ArrayList<>(page.matches());
         while (page.next() != null) {
             page = parse(query + "&after=" + page.next(), descriptor)

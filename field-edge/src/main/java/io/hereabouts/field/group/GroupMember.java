@@ -10,11 +10,11 @@ import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.Protocol;
 import io.hereabouts.field.overlay.mft.Mft;
 import io.hereabouts.field.overlay.replicate.Replicate;
-import io.hereabouts.field.overlay.transport.Transport;
+import io.hereabouts.field.overlay.transport.OverlayTransport;
 import io.hereabouts.field.uplink.Demand;
 import io.hereabouts.field.uplink.Demands;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a field edge to its group by running the overlay {@link Protocol} over the {@link Transport}. The edge
- * registers itself with the protocol as a subscriber named {@code $field/<edge id>}, whose filters are the edge's
+ * Connects a field edge to its group by running the overlay {@link Protocol} over the {@link OverlayTransport}. The
+ * edge registers itself with the protocol as a subscriber named {@code $field/<edge id>}, whose filters are the edge's
  * interests. Confined to the journal thread.
  */
 public final class GroupMember implements Protocol.Host, Protocol.Network {
@@ -66,7 +66,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     private final Demands demands;
     private final GroupMetrics metrics;
     private final String self;
-    private final Transport transport;
+    private final OverlayTransport transport;
     private final List<Entry> appended = new ArrayList<>();
     private final List<BiConsumer<String, Set<Filter>>> listeners = new CopyOnWriteArrayList<>();
 
@@ -108,7 +108,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
                 ? new Replicate(journal, this, this, new SplittableRandom(), BATCH_BYTES)
                 : new Mft(id, loop.now(), this, this, new SplittableRandom());
         try {
-            this.transport = lifecycle.own(new Transport(config.transport(), new Events()));
+            this.transport = lifecycle.own(new OverlayTransport(config.transport(), new Events()));
         } catch (IOException e) {
             throw new IllegalStateException(
                     "Cannot listen on port " + config.transport().port() + ": " + e.getMessage() + "; set overlay.port",
@@ -190,12 +190,12 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     }
 
     @Override
-    public void broadcast(Message message) {
+    public void broadcast(OverlayMessage message) {
         thread.afterSync(() -> transport.broadcast(message));
     }
 
     @Override
-    public void send(String peer, Message message) {
+    public void send(String peer, OverlayMessage message) {
         thread.afterSync(() -> transport.send(peer, message));
     }
 
@@ -248,9 +248,9 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     }
 
     /** Passes the events of the transport from its own threads to the journal thread. */
-    private final class Events implements Transport.Listener {
+    private final class Events implements OverlayTransport.Listener {
         @Override
-        public void received(String peer, Message message, Runnable processed) {
+        public void received(String peer, OverlayMessage message, Runnable processed) {
             thread.execute(() -> {
                 thread.afterSync(processed);
                 if (started) {
@@ -263,12 +263,12 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
         }
 
         @Override
-        public void confirmed(String peer, Message message) {
+        public void confirmed(String peer, OverlayMessage message) {
             thread.execute(() -> protocol.confirmed(peer, message));
         }
 
         @Override
-        public void linkDown(String peer, List<Message> unconfirmed) {
+        public void linkDown(String peer, List<OverlayMessage> unconfirmed) {
             thread.execute(() -> protocol.linkDown(peer, unconfirmed));
         }
 

@@ -13,13 +13,13 @@ public interface Protocol {
 
     interface Network {
         /** Sends a message to all edges in range. The message may be lost without notice. */
-        void broadcast(Message message);
+        void broadcast(OverlayMessage message);
 
         /**
          * Sends a message to one peer, preserving order. The outcome is reported later by {@link #confirmed} or
          * {@link #linkDown}.
          */
-        void send(String peer, Message message);
+        void send(String peer, OverlayMessage message);
     }
 
     /** The callbacks into the edge that runs the protocol. */
@@ -52,15 +52,15 @@ public interface Protocol {
     void tick(long now);
 
     /** Processes a message or a broadcast from a peer. */
-    void received(String peer, Message message);
+    void received(String peer, OverlayMessage message);
 
     /**
      * Reports that the peer has processed this message. Messages are confirmed in the order in which they were sent.
      */
-    default void confirmed(String peer, Message message) {}
+    default void confirmed(String peer, OverlayMessage message) {}
 
     /** Reports that the link to a peer has failed. The peer may or may not have received the unconfirmed messages. */
-    void linkDown(String peer, List<Message> unconfirmed);
+    void linkDown(String peer, List<OverlayMessage> unconfirmed);
 
     /** Reports that this edge has appended an entry to one of its own runs, so that the protocol can distribute it. */
     void appended(Entry entry);

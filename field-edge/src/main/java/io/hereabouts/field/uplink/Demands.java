@@ -2,7 +2,7 @@ package io.hereabouts.field.uplink;
 
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -46,7 +46,7 @@ public final class Demands {
     private final InstantSource clock;
     private final Map<Demand, Integer> own = new LinkedHashMap<>();
     private final Map<String, OfPeer> ofPeers = new HashMap<>();
-    private final Map<Demand, List<CompletableFuture<Verdict>>> awaited = new HashMap<>();
+    private final Map<Demand, List<CompletableFuture<SubscribeResult>>> awaited = new HashMap<>();
     private long ownChanges;
     private long changes;
 
@@ -87,8 +87,8 @@ public final class Demands {
      * Returns a future of the uplink's SUBACK for a demand that has been added. If there is no connection to the
      * uplink, or the demand has been removed, the future completes as granted. Thread-safe.
      */
-    public CompletableFuture<Verdict> subscribed(Demand demand) {
-        CompletableFuture<Verdict> answer = new CompletableFuture<>();
+    public CompletableFuture<SubscribeResult> subscribed(Demand demand) {
+        CompletableFuture<SubscribeResult> answer = new CompletableFuture<>();
         thread.execute(
                 () -> awaited.computeIfAbsent(demand, none -> new ArrayList<>()).add(answer));
         return answer;
@@ -99,9 +99,10 @@ public final class Demands {
      *
      * @param answers returns the uplink's answer to a demand, or null if the SUBACK has not arrived yet
      */
-    void answer(Function<Demand, @Nullable Verdict> answers) {
+    void answer(Function<Demand, @Nullable SubscribeResult> answers) {
         awaited.entrySet().removeIf(each -> {
-            Verdict verdict = own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : Verdict.GRANTED;
+            SubscribeResult verdict =
+                    own.containsKey(each.getKey()) ? answers.apply(each.getKey()) : SubscribeResult.GRANTED;
             if (verdict != null) {
                 each.getValue().forEach(waiter -> waiter.complete(verdict));
             }

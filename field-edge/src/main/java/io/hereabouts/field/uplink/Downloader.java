@@ -2,7 +2,7 @@ package io.hereabouts.field.uplink;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
@@ -60,7 +60,7 @@ final class Downloader {
     private final Set<Demand> inSession = new LinkedHashSet<>();
 
     /** The demands for which a SUBSCRIBE was sent on this connection, each with its result; null until the SUBACK. */
-    private final Map<Demand, @Nullable Verdict> asked = new HashMap<>();
+    private final Map<Demand, @Nullable SubscribeResult> asked = new HashMap<>();
 
     private final Deque<Download> unstored = new ArrayDeque<>();
     private long changes = -1;
@@ -158,11 +158,13 @@ final class Downloader {
         try {
             connection.subscribe(demand.subscribe(names), verdict -> answered(demand, verdict));
         } catch (IllegalArgumentException e) {
-            answered(demand, new Verdict(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
+            answered(
+                    demand,
+                    new SubscribeResult(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, String.valueOf(e.getMessage())));
         }
     }
 
-    private void answered(Demand demand, Verdict verdict) {
+    private void answered(Demand demand, SubscribeResult verdict) {
         asked.replace(demand, verdict);
         if (verdict.code() != ReasonCode.SUCCESS && !refusedBefore.contains(demand)) {
             LOG.warn(

@@ -15,7 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.mqtt.MqttFailures;
@@ -149,15 +149,15 @@ final class MqttUplinkConnection implements UplinkConnection {
     }
 
     @Override
-    public void subscribe(Mqtt5Subscribe subscribe, Consumer<Verdict> answer) {
+    public void subscribe(Mqtt5Subscribe subscribe, Consumer<SubscribeResult> answer) {
         whenAnswered(client.subscribe(subscribe), (suback, failure) -> {
             if (failure instanceof Mqtt5SubAckException refused) {
                 Mqtt5SubAck packet = refused.getMqttMessage();
-                answer.accept(new Verdict(
+                answer.accept(new SubscribeResult(
                         ReasonCode.of(packet.getReasonCodes().get(0).getCode()),
                         packet.getReasonString().map(Object::toString).orElse("")));
             } else if (failure == null) {
-                answer.accept(Verdict.GRANTED);
+                answer.accept(SubscribeResult.GRANTED);
             } else {
                 fail(failure);
             }

@@ -4,7 +4,7 @@ import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
@@ -164,7 +164,7 @@ public final class Uplink implements UplinkConnection.Listener {
             failed("cannot write to " + deadLetterFile, UplinkConnection.Failure.LOST);
         }
         if (session == null) {
-            demands.answer(demand -> Verdict.GRANTED);
+            demands.answer(demand -> SubscribeResult.GRANTED);
         } else {
             session.down.advance(now);
             session.up.advance();

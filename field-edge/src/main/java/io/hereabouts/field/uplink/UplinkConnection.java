@@ -3,7 +3,7 @@ package io.hereabouts.field.uplink;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import java.net.URI;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,7 +67,7 @@ interface UplinkConnection {
      */
     void send(byte[] record, Consumer<Optional<String>> answer);
 
-    void subscribe(Mqtt5Subscribe subscribe, Consumer<Verdict> answer);
+    void subscribe(Mqtt5Subscribe subscribe, Consumer<SubscribeResult> answer);
 
     void unsubscribe(Mqtt5Unsubscribe unsubscribe, Runnable done);
 

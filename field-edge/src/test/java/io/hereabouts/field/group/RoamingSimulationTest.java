@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Moves a client with a persistent session among four {@link SimulatedFieldEdge}s. To repeat a failed run, pass its seed as
- * {@code -Dhereabouts.roaming.seed}.
+ * Moves a client with a persistent session among four {@link SimulatedFieldEdge}s. To repeat a failed run, pass its
+ * seed as {@code -Dhereabouts.roaming.seed}.
  */
 class RoamingSimulationTest {
     private static final List<String> EDGES = List.of("a", "b", "c", "d");

@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 
 class CodecTest {
     private static final Entry ENTRY = new Entry(2, 7, "a/b", 0, new byte[] {1, 2});
-    private static final Message.Stamp STAMP = new Message.Stamp(3, 0, 1);
-    private static final List<Message> MESSAGES = List.of(
-            new Message.Heartbeat("b1", 5, 6, "b2"),
-            new Message.Sub("s", Filter.of("a/+", "x"), STAMP),
-            new Message.Rep("s", ENTRY, 1),
-            new Message.BMig("b3", Map.of("s", STAMP), Map.of(), 1),
-            new Message.Open(VersionVector.of(2, 7, 4, 1), true, false),
-            new Message.Entries(List.of(new Message.Item(6, 0, ENTRY)), true),
-            new Message.Close());
+    private static final OverlayMessage.Stamp STAMP = new OverlayMessage.Stamp(3, 0, 1);
+    private static final List<OverlayMessage> MESSAGES = List.of(
+            new OverlayMessage.Heartbeat("b1", 5, 6, "b2"),
+            new OverlayMessage.Sub("s", Filter.of("a/+", "x"), STAMP),
+            new OverlayMessage.Rep("s", ENTRY, 1),
+            new OverlayMessage.BMig("b3", Map.of("s", STAMP), Map.of(), 1),
+            new OverlayMessage.Open(VersionVector.of(2, 7, 4, 1), true, false),
+            new OverlayMessage.Entries(List.of(new OverlayMessage.Item(6, 0, ENTRY)), true),
+            new OverlayMessage.Close());
 
     @Test
     void shouldReadWhatItWrites() {
-        MESSAGES.forEach(message ->
-                assertThat(Codec.decode(Codec.encode(message), Message.class)).isEqualTo(message));
+        MESSAGES.forEach(message -> assertThat(Codec.decode(Codec.encode(message), OverlayMessage.class))
+                .isEqualTo(message));
     }
 
     @Test
@@ -40,9 +40,9 @@ class CodecTest {
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = Codec.encode(MESSAGES.get(random.nextInt(MESSAGES.size())));
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-            Message message;
+            OverlayMessage message;
             try {
-                message = Codec.decode(bytes, Message.class);
+                message = Codec.decode(bytes, OverlayMessage.class);
             } catch (IllegalArgumentException e) {
                 refused++;
                 continue;

@@ -45,7 +45,7 @@ public final class SimulatedGroup {
         }
 
         @Override
-        public void broadcast(Message message) {
+        public void broadcast(OverlayMessage message) {
             for (Node other : nodes.values()) {
                 if (reaches(id, other.id) && random.nextDouble() >= loss) {
                     queue(id, other.id, true).add(copy(message));
@@ -54,7 +54,7 @@ public final class SimulatedGroup {
         }
 
         @Override
-        public void send(String peer, Message message) {
+        public void send(String peer, OverlayMessage message) {
             sent.add(id + ">" + peer + " " + message.getClass().getSimpleName());
             queue(id, peer, false).add(copy(message));
         }
@@ -91,7 +91,7 @@ public final class SimulatedGroup {
 
     private final Function<Node, Protocol> start;
     private final Set<List<String>> reach = new HashSet<>();
-    private final Map<Way, Deque<Message>> queues = new LinkedHashMap<>();
+    private final Map<Way, Deque<OverlayMessage>> queues = new LinkedHashMap<>();
     private long now;
 
     public SimulatedGroup(long seed, Function<Node, Protocol> start) {
@@ -183,18 +183,18 @@ public final class SimulatedGroup {
             return false;
         }
         Way way = List.copyOf(queues.keySet()).get(random.nextInt(queues.size()));
-        Deque<Message> queue = queue(way.from, way.to, way.broadcast);
+        Deque<OverlayMessage> queue = queue(way.from, way.to, way.broadcast);
         Node receiver = nodes.get(way.to);
         if (way.broadcast) {
             node(way.to).protocol.received(way.from, queue.remove());
         } else if (receiver == null) {
             node(way.from).protocol.confirmed(way.to, queue.remove());
         } else if (reaches(way.from, way.to) && reaches(way.to, way.from)) {
-            Message message = queue.remove();
+            OverlayMessage message = queue.remove();
             receiver.protocol.received(way.from, message);
             node(way.from).protocol.confirmed(way.to, message);
         } else {
-            List<Message> unconfirmed = List.copyOf(queue);
+            List<OverlayMessage> unconfirmed = List.copyOf(queue);
             queue.clear();
             // The first message may have arrived, with only its confirmation lost.
             if (loss > 0 && random.nextBoolean()) {
@@ -205,11 +205,11 @@ public final class SimulatedGroup {
         return true;
     }
 
-    private Deque<Message> queue(String from, String to, boolean broadcast) {
+    private Deque<OverlayMessage> queue(String from, String to, boolean broadcast) {
         return queues.computeIfAbsent(new Way(from, to, broadcast), none -> new ArrayDeque<>());
     }
 
-    private static Message copy(Message message) {
-        return Codec.decode(Codec.encode(message), Message.class);
+    private static OverlayMessage copy(OverlayMessage message) {
+        return Codec.decode(Codec.encode(message), OverlayMessage.class);
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
-import io.hereabouts.bridge.subscription.Verdict;
+import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.TestJournal;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
@@ -53,7 +53,7 @@ class UplinkTest {
         final List<String> uploads = new ArrayList<>();
         final List<String> requests = new ArrayList<>();
         final Deque<Consumer<Optional<String>>> pubacks = new ArrayDeque<>();
-        final Deque<Consumer<Verdict>> subacks = new ArrayDeque<>();
+        final Deque<Consumer<SubscribeResult>> subacks = new ArrayDeque<>();
         boolean closed;
 
         Connection(URI address) {
@@ -71,7 +71,7 @@ class UplinkTest {
         }
 
         @Override
-        public void subscribe(Mqtt5Subscribe subscribe, Consumer<Verdict> answer) {
+        public void subscribe(Mqtt5Subscribe subscribe, Consumer<SubscribeResult> answer) {
             requests.add("SUBSCRIBE " + subscribe.getSubscriptions().get(0).getTopicFilter());
             subacks.add(answer);
         }
@@ -347,10 +347,10 @@ class UplinkTest {
 
     @Test
     void shouldPassOnARefusedSubscriptionAndRetryIt() {
-        Verdict refusal = new Verdict(ReasonCode.NOT_AUTHORIZED, "no grant");
+        SubscribeResult refusal = new SubscribeResult(ReasonCode.NOT_AUTHORIZED, "no grant");
         connect();
         demands.add(NEWS);
-        CompletableFuture<Verdict> answer = demands.subscribed(NEWS);
+        CompletableFuture<SubscribeResult> answer = demands.subscribed(NEWS);
         pass(0);
         assertThat(answer).isNotDone();
 
@@ -368,10 +368,10 @@ class UplinkTest {
     @Test
     void shouldGrantASubscriptionAtOnceWithoutAConnection() {
         demands.add(NEWS);
-        CompletableFuture<Verdict> answer = demands.subscribed(NEWS);
+        CompletableFuture<SubscribeResult> answer = demands.subscribed(NEWS);
         pass(0);
 
-        assertThat(answer).isCompletedWithValue(Verdict.GRANTED);
+        assertThat(answer).isCompletedWithValue(SubscribeResult.GRANTED);
     }
 
     @Test

@@ -20,7 +20,7 @@ sealed interface Change {
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.
     record Message(
-            Segment.Key segment,
+            MessageSegment.Key segment,
             String entity,
             Instant time,
             long hash,

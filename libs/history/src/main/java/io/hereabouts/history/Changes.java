@@ -98,7 +98,7 @@ final class Changes {
         String json = JsonPayloads.textOf(payload);
         Instant arrived = Instant.ofEpochMilli(record.timestamp());
         return new Change.Message(
-                Segment.Key.of(rules, arrived, !reading.isLive()),
+                MessageSegment.Key.of(rules, arrived, !reading.isLive()),
                 entityOf(record),
                 timeOf(Timestamps.inRange(reading.time())),
                 reading.identity(),

@@ -63,7 +63,7 @@ final class Erasures {
         setPending(sql, requests, false);
         int limit = ROWS_PER_STEP / requests.size();
         int total = 0;
-        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
             int deleted;
             do {
                 if (total >= ROWS_PER_STEP) {

@@ -92,12 +92,12 @@ public final class HistoryQueries {
         return new HistoryQueries(database, readable);
     }
 
-    private Select messages(String columns, Segment segment) {
+    private Select messages(String columns, MessageSegment segment) {
         return new Select(columns, segment.table()).about(scope);
     }
 
     /** Returns the fixes of an entity, the oldest first. A page also ends at about 4 MiB of payloads. */
-    public Page<TrackPoint> track(EntityId entity, TimeRange range, @Nullable Cursor after, int limit)
+    public HistoryPage<TrackPoint> track(EntityId entity, TimeRange range, @Nullable Cursor after, int limit)
             throws HistoryException {
         String columns = "time, kafka_offset, lon, lat, topic, " + bounded("payload") + ", " + bounded("raw_payload");
         // The range is narrowed to the cursor, because SQLite uses only one lower bound to search an index.
@@ -107,7 +107,7 @@ public final class HistoryQueries {
         TimeRange rest = isInside ? new TimeRange(requireNonNull(after).time(), range.to()) : range;
         return database.read(sql -> {
             TrackPage page = new TrackPage(limit);
-            for (Segment segment : Segment.during(sql, rest)) {
+            for (MessageSegment segment : MessageSegment.during(sql, rest)) {
                 if (!page.reaches(segment.first())) {
                     break;
                 }
@@ -139,10 +139,10 @@ public final class HistoryQueries {
     /** Returns the latest time of any recorded message of an entity. Reads at most one row of each segment. */
     public Optional<Instant> lastTime(EntityId entity) throws HistoryException {
         return database.read(sql -> {
-            List<Segment> segments = new ArrayList<>(Segment.during(sql, TimeRange.ALL));
-            segments.sort(Comparator.comparing(Segment::last).reversed());
+            List<MessageSegment> segments = new ArrayList<>(MessageSegment.during(sql, TimeRange.ALL));
+            segments.sort(Comparator.comparing(MessageSegment::last).reversed());
             NavigableSet<Instant> times = new TreeSet<>();
-            for (Segment segment : segments) {
+            for (MessageSegment segment : segments) {
                 if (times.isEmpty() || times.last().isBefore(segment.last())) {
                     Select query = messages("time", segment).where("entity = ?", entity.value());
                     times.addAll(sql.list(query.then("ORDER BY time DESC LIMIT 1"), row -> sql.time(row, 1)));
@@ -161,7 +161,7 @@ public final class HistoryQueries {
      *
      * @param after the last entity id of the previous page
      */
-    public Page<Presence> entities(Area area, TimeRange range, @Nullable String after, int limit)
+    public HistoryPage<Presence> entities(Area area, TimeRange range, @Nullable String after, int limit)
             throws HistoryException {
         return database.read(sql -> {
             NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
@@ -182,7 +182,7 @@ public final class HistoryQueries {
                     Instant.ofEpochMilli(times.getMin()),
                     Instant.ofEpochMilli(times.getMax()),
                     times.getCount())));
-            return Page.first(limit, entities);
+            return HistoryPage.first(limit, entities);
         });
     }
 
@@ -206,7 +206,7 @@ public final class HistoryQueries {
     }
 
     /** Returns visits, the oldest first. */
-    public Page<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
+    public HistoryPage<Visit> visits(VisitSelection visits, @Nullable Cursor after, int limit) throws HistoryException {
         Instant from = visits.range().from();
         Select query = new Select("entered, id, entity, geofence, collection, exited, replayed", "visits")
                 .about(scope)
@@ -220,7 +220,7 @@ public final class HistoryQueries {
             query.where("(entered, id) > (?, ?)", after.time(), after.sequence());
         }
         query.then("ORDER BY entered, id LIMIT " + (limit + 1));
-        return Page.first(limit, database.read(sql -> sql.list(query, row -> visit(sql, row))));
+        return HistoryPage.first(limit, database.read(sql -> sql.list(query, row -> visit(sql, row))));
     }
 
     private static Visit visit(Sql sql, ResultSet row) throws SQLException {
@@ -236,8 +236,10 @@ public final class HistoryQueries {
     }
 
     /** Returns events, the newest first. */
-    public Page<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit) throws HistoryException {
-        return Page.first(limit, database.read(sql -> new EventSearch(sql, scope, events).newest(after, limit + 1)));
+    public HistoryPage<ListedEvent> events(EventSelection events, @Nullable Cursor after, int limit)
+            throws HistoryException {
+        return HistoryPage.first(
+                limit, database.read(sql -> new EventSearch(sql, scope, events).newest(after, limit + 1)));
     }
 
     /** Returns the names of the collections, silence rules and alarms that have recorded events. */
@@ -259,7 +261,7 @@ public final class HistoryQueries {
                             && (topics.isEmpty() || topics.stream().anyMatch(each.filter()::matches)))
                     .toList();
             List<TimeRange> replays = new ArrayList<>();
-            for (Segment segment : Segment.during(sql, range)) {
+            for (MessageSegment segment : MessageSegment.during(sql, range)) {
                 if (!segment.replayed()
                         || recordings.stream()
                                 .noneMatch(each -> segment.filters().contains(each.filter()))) {

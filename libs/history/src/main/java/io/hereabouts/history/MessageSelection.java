@@ -34,7 +34,7 @@ public record MessageSelection(
         List<String> members = entities == null
                 ? null
                 : entities.stream().map(EntityId::value).filter(scope::contains).toList();
-        for (Segment segment : Segment.during(sql, range)) {
+        for (MessageSegment segment : MessageSegment.during(sql, range)) {
             if (members == null) {
                 sql.scan(candidates(segment, columns).aboutAny(scope, sql.dialect(), segment), exact);
                 continue;
@@ -51,7 +51,7 @@ public record MessageSelection(
                 && (area == null || area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3))));
     }
 
-    private Select candidates(Segment segment, String columns) {
+    private Select candidates(MessageSegment segment, String columns) {
         Select query = new Select(
                         "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns, segment.table())
                 .during(range);

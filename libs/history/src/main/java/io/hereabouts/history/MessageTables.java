@@ -12,15 +12,15 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Writes the {@link Segment}s. Each reading is in exactly one segment, that of its latest arrival. A replay does not
- * replace a reading that has arrived live. Stateless.
+ * Writes the {@link MessageSegment}s. Each reading is in exactly one segment, that of its latest arrival. A replay does
+ * not replace a reading that has arrived live. Stateless.
  */
 final class MessageTables {
 
     private MessageTables() {}
 
     static void insert(Sql sql, List<Message> messages) throws SQLException {
-        Map<Segment.Key, Rows> bySegment = new HashMap<>();
+        Map<MessageSegment.Key, Rows> bySegment = new HashMap<>();
         for (Message message : Erasures.withoutErased(sql, messages)) {
             bySegment.computeIfAbsent(message.segment(), Rows::new).add(message);
         }
@@ -35,12 +35,12 @@ final class MessageTables {
     /** The new messages of one segment. They are grouped by entity, so that the index and a track need fewer pages. */
     private static final class Rows {
 
-        private final Segment.Key key;
+        private final MessageSegment.Key key;
         private final Map<String, List<Message>> byEntity = new HashMap<>();
         private final LongSummaryStatistics times = new LongSummaryStatistics();
         private long lastArrived;
 
-        Rows(Segment.Key key) {
+        Rows(MessageSegment.Key key) {
             this.key = key;
         }
 
@@ -59,13 +59,13 @@ final class MessageTables {
         Instant last = Instant.ofEpochMilli(rows.times.getMax());
         Instant arrived = Instant.ofEpochMilli(rows.lastArrived);
         long id = findOrCreate(sql, rows.key, messages.get(0));
-        sql.dialect().load(sql, Segment.table(id), messages);
-        for (Segment other : Segment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
+        sql.dialect().load(sql, MessageSegment.table(id), messages);
+        for (MessageSegment other : MessageSegment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
             if (other.id() != id) {
                 List<Message> candidates =
                         messages.stream().filter(other::mayContain).toList();
                 if (rows.key.replayed() && !other.replayed()) {
-                    deleteIfIn(sql, Segment.table(id), other.table(), candidates);
+                    deleteIfIn(sql, MessageSegment.table(id), other.table(), candidates);
                 } else {
                     delete(sql, other.table(), candidates);
                 }
@@ -79,7 +79,7 @@ final class MessageTables {
         sql.update("UPDATE segments SET last_arrived = ? WHERE id = ? AND last_arrived < ?", arrived, id, arrived);
     }
 
-    private static long findOrCreate(Sql sql, Segment.Key key, Message any) throws SQLException {
+    private static long findOrCreate(Sql sql, MessageSegment.Key key, Message any) throws SQLException {
         Select find = new Select("id", "segments").where("name = ?", key.name());
         List<Long> existing = sql.list(find, row -> row.getLong(1));
         if (!existing.isEmpty()) {
@@ -96,7 +96,7 @@ final class MessageTables {
                 any.arrived());
         long id = sql.list(find, row -> row.getLong(1)).get(0);
         if (inserted > 0) {
-            sql.dialect().createSegment(sql, Segment.table(id));
+            sql.dialect().createSegment(sql, MessageSegment.table(id));
         }
         return id;
     }
@@ -118,7 +118,7 @@ final class MessageTables {
     /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */
     static boolean dropExpired(Sql sql, Instant now) throws SQLException {
         List<Recording> recordings = Recording.all(sql);
-        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
             if (recordings.stream()
                     .filter(recording -> segment.filters().contains(recording.filter()))
                     .allMatch(recording -> segment.lastArrived().isBefore(recording.keptSince(now)))) {
@@ -129,7 +129,7 @@ final class MessageTables {
         return false;
     }
 
-    static void drop(Sql sql, Segment segment) throws SQLException {
+    static void drop(Sql sql, MessageSegment segment) throws SQLException {
         sql.dialect().dropSegment(sql, segment.table());
         // A recorder may have added newer messages since the segment was listed.
         if (sql.update("DELETE FROM segments WHERE id = ? AND last_arrived = ?", segment.id(), segment.lastArrived())

@@ -39,7 +39,7 @@ final class Select {
     }
 
     /** Keeps the rows of a segment that are in a scope, and lets an index find them in a range of times. */
-    Select aboutAny(EntityScope scope, Dialect dialect, Segment segment) {
+    Select aboutAny(EntityScope scope, Dialect dialect, MessageSegment segment) {
         return scope.isAll() ? where(dialect.anyEntity(segment.table())) : about(scope);
     }
 

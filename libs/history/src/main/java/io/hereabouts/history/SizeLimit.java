@@ -89,7 +89,7 @@ final class SizeLimit {
             EventTables.deleteSome(sql, hours.get(0), end);
             return true;
         }
-        for (Segment segment : Segment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
             if (segments.contains(segment.id())) {
                 MessageTables.drop(sql, segment);
                 Recording.markDeleted(

@@ -43,7 +43,7 @@ final class TrackPage {
         return true;
     }
 
-    Page<TrackPoint> toPage() {
-        return new Page<>(latestFirst.stream().sorted(ORDER).toList(), omitted != null);
+    HistoryPage<TrackPoint> toPage() {
+        return new HistoryPage<>(latestFirst.stream().sorted(ORDER).toList(), omitted != null);
     }
 }

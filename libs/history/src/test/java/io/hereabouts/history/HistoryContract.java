@@ -115,10 +115,10 @@ abstract class HistoryContract {
         log.recordWith(FLEET);
 
         List<Instant> times = database.read(sql -> {
-            List<Segment> segments = Segment.during(sql, TimeRange.ALL);
+            List<MessageSegment> segments = MessageSegment.during(sql, TimeRange.ALL);
             assertThatNoException().isThrownBy(() -> Recorder.deleteExpired(database, day(9)));
             List<Instant> found = new ArrayList<>();
-            for (Segment segment : segments) {
+            for (MessageSegment segment : segments) {
                 found.addAll(sql.list(new Select("time", segment.table()), row -> sql.time(row, 1)));
             }
             return found;
@@ -218,7 +218,7 @@ abstract class HistoryContract {
 
         Circle circle = new Circle(new Location(0.5, 0.25), 40_000);
         sent.removeIf(each -> !circle.covers(new Location(each.lon, 0)));
-        Page<Presence> inside = queries.entities(circle, range, "van/0", 3);
+        HistoryPage<Presence> inside = queries.entities(circle, range, "van/0", 3);
         assertThat(inside.hasMore()).isTrue();
         assertThat(inside.items())
                 .isEqualTo(Stream.of("van/1", "van/2", "van/3")
@@ -404,8 +404,8 @@ abstract class HistoryContract {
                 .add(NOON, VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), ""))
                 .add(NOON, VAN, replayed(fix("fleet/7", day(9_000), 1, "2"), ""))
                 .recordWith(FLEET);
-        Segment replay =
-                database.read(sql -> Segment.during(sql, TimeRange.ALL)).get(0);
+        MessageSegment replay =
+                database.read(sql -> MessageSegment.during(sql, TimeRange.ALL)).get(0);
 
         assertThat(replay.mayContain(messageAt(day(1), /* isReplayed= */ false)))
                 .isFalse();
@@ -415,7 +415,7 @@ abstract class HistoryContract {
     }
 
     private static Change.Message messageAt(Instant time, boolean isReplayed) {
-        Segment.Key segment = Segment.Key.of(List.of(FLEET), time, isReplayed);
+        MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), time, isReplayed);
         return new Change.Message(segment, VAN, time, 0, 0, time, null, "fleet/7", "1", null);
     }
 
@@ -517,7 +517,7 @@ abstract class HistoryContract {
         assertThat(payloads(VAN)).containsExactly("2");
         log.recordWith(rule("+/valuable", 1));
         Recorder.deleteExpired(database, day(5));
-        assertThat(database.<List<Segment>>read(sql -> Segment.during(sql, TimeRange.ALL)))
+        assertThat(database.<List<MessageSegment>>read(sql -> MessageSegment.during(sql, TimeRange.ALL)))
                 .isEmpty();
     }
 
@@ -676,7 +676,7 @@ abstract class HistoryContract {
         Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "0"));
         log.recordWith(FLEET);
         database.write(sql -> {
-            String table = Segment.during(sql, TimeRange.ALL).get(0).table();
+            String table = MessageSegment.during(sql, TimeRange.ALL).get(0).table();
             sql.update("ALTER TABLE " + table + " ADD COLUMN extra integer CHECK (lon <> 2)");
         });
         for (int i = 1; i < 9; i++) {
@@ -766,8 +766,9 @@ abstract class HistoryContract {
                 "count(*)", "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT i FROM n) AS ones");
         Partition log = new Partition().add(day(0), VAN, fix("fleet/7", NOON, 1, "1"));
         log.recordWith(FLEET);
-        String table =
-                database.read(sql -> Segment.during(sql, TimeRange.ALL)).get(0).table();
+        String table = database.read(sql -> MessageSegment.during(sql, TimeRange.ALL))
+                .get(0)
+                .table();
         try (HistoryDatabase impatient = new HistoryDatabase(dialect, Duration.ofMillis(500))) {
             assertThatThrownBy(() -> impatient.read(sql -> {
                         // This transaction now has a snapshot, and a lock on the segment.
@@ -805,11 +806,11 @@ abstract class HistoryContract {
     }
 
     private interface Pages<T> {
-        Page<T> after(@Nullable Cursor cursor) throws HistoryException;
+        HistoryPage<T> after(@Nullable Cursor cursor) throws HistoryException;
     }
 
     private static <T> List<T> allPages(Pages<T> pages, Function<T, Cursor> cursor) throws HistoryException {
-        Page<T> page = pages.after(null);
+        HistoryPage<T> page = pages.after(null);
         List<T> all = new ArrayList<>(page.items());
         while (page.hasMore()) {
             page = pages.after(

@@ -38,7 +38,9 @@ public record RuleSet(
     public static final RuleSet NONE =
             new RuleSet("none", DeviceRules.NONE, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
-    /** The maximum number of rules under each key that a tracker reads, because it tests all of them for each message. */
+    /**
+     * The maximum number of rules under each key that a tracker reads, because it tests all of them for each message.
+     */
     private static final int MAX_EVENT_RULES = 100;
 
     /**

@@ -19,7 +19,7 @@ import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
 import io.hereabouts.world.explaining.Finding;
-import io.hereabouts.world.explaining.Membership;
+import io.hereabouts.world.explaining.MembershipExplainer;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.util.List;
 import java.util.Random;
@@ -74,8 +74,8 @@ final class MovingStageOracleTest {
     void shouldExplainALocationAsTheAreaCoversIt(String where, String match) throws Exception {
         NeighborhoodDescriptor descriptor = descriptor(where, match);
         Area area = area(descriptor);
-        Membership membership =
-                new Membership(new InMemoryWorld(ResolutionLimits.DEFAULT), descriptor, PositionSource.NONE);
+        MembershipExplainer membership =
+                new MembershipExplainer(new InMemoryWorld(ResolutionLimits.DEFAULT), descriptor, PositionSource.NONE);
 
         for (int i = 0; i < 20; i++) {
             Location at = somewhere();

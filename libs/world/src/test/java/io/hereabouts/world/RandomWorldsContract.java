@@ -7,7 +7,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.world.explaining.Finding;
-import io.hereabouts.world.explaining.Membership;
+import io.hereabouts.world.explaining.MembershipExplainer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +83,7 @@ public abstract class RandomWorldsContract {
                     NeighborhoodDescriptor descriptor = random.descriptor(ENTITIES);
                     List<EntityId> selected = world.resolve(descriptor, UnknownReferences.LEAVE_OUT)
                             .selected();
-                    Membership membership = new Membership(world, descriptor, PositionSource.NONE);
+                    MembershipExplainer membership = new MembershipExplainer(world, descriptor, PositionSource.NONE);
                     for (PhysicalEntity entity : entities) {
                         Finding finding = membership.ofEntity(entity.id());
                         assertThat(finding.isInside())

@@ -1,6 +1,6 @@
 /**
  * The HTTP routes by which an edge is administered: {@link io.hereabouts.bridge.admin.EdgeRoutes}. Their client is
- * {@link io.hereabouts.edgeapi.admin.Edges}.
+ * {@link io.hereabouts.edgeapi.Edges}.
  */
 @NullMarked
 package io.hereabouts.bridge.admin;

@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.kafka.EdgeEvent;
-import io.hereabouts.runtime.kafka.EdgeRegistry;
-import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.lease.EdgeEvent;
+import io.hereabouts.runtime.lease.EdgeRegistry;
+import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.config;
 
-import io.hereabouts.edgeapi.security.SecuritySettings;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -9,6 +8,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.security.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.packet.ConnectPacket;
-import io.hereabouts.edgeapi.security.AccessControl;
-import io.hereabouts.edgeapi.security.Acl;
-import io.hereabouts.edgeapi.security.Admission;
-import io.hereabouts.edgeapi.security.AuthenticationResult;
-import io.hereabouts.edgeapi.security.AuthenticationResult.Admitted;
-import io.hereabouts.edgeapi.security.AuthenticationResult.Denied;
-import io.hereabouts.edgeapi.security.Credentials;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.security.AccessControl;
+import io.hereabouts.security.Acl;
+import io.hereabouts.security.Admission;
+import io.hereabouts.security.AuthenticationResult;
+import io.hereabouts.security.AuthenticationResult.Admitted;
+import io.hereabouts.security.AuthenticationResult.Denied;
+import io.hereabouts.security.Credentials;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class Authenticator {
      * Checks the credentials of a CONNECT without blocking. The future never fails: an overload or a timeout completes
      * it with a denial.
      */
-    CompletableFuture<AuthenticationResult> authenticate(ConnectPacket connect, Transport transport) {
+    CompletableFuture<AuthenticationResult> authenticate(ConnectPacket connect, ClientTransport transport) {
         Optional<String> commonName = transport
                 .certificate()
                 .filter(certificate -> access.userFromCertificate())

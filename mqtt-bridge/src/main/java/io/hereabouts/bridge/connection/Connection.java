@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.connection;
 
-import io.hereabouts.bridge.delivery.Acknowledgement;
-import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.outbox.Acknowledgement;
+import io.hereabouts.bridge.outbox.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of an authenticated client, as an adapter between its {@link Transport} and its session. It passes
- * acknowledgements and the close to the {@link SessionService}, and the session's packets to the transport.
+ * The connection of an authenticated client, as an adapter between its {@link ClientTransport} and its session. It
+ * passes acknowledgements and the close to the {@link SessionService}, and the session's packets to the transport.
  * Thread-safe.
  */
-final class Connection implements ClientConnection, Transport.Listener {
+final class Connection implements ClientConnection, ClientTransport.Listener {
 
     /** The callback that sends the CONNACK and starts processing the client's packets, once the session is ready. */
     interface Acceptor {
@@ -27,7 +27,7 @@ final class Connection implements ClientConnection, Transport.Listener {
     }
 
     private final Client client;
-    private final Transport transport;
+    private final ClientTransport transport;
     private final Request request;
     private final Link.Options options;
     private final Consumer<Connection> onOpen;
@@ -42,7 +42,7 @@ final class Connection implements ClientConnection, Transport.Listener {
 
     Connection(
             Client client,
-            Transport transport,
+            ClientTransport transport,
             Request request,
             Link.Options options,
             Consumer<Connection> onOpen,

@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.Link;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
+import io.hereabouts.bridge.outbox.Link;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
@@ -21,13 +21,13 @@ import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.edgeapi.security.Acl;
-import io.hereabouts.edgeapi.security.Admission;
-import io.hereabouts.edgeapi.security.AuthenticationResult;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.security.Acl;
+import io.hereabouts.security.Admission;
+import io.hereabouts.security.AuthenticationResult;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -139,10 +139,10 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Starts processing the CONNECT of a new connection. The outcome is reported later, by {@link Transport#accept} or
-     * {@link Transport#refuse}.
+     * Starts processing the CONNECT of a new connection. The outcome is reported later, by
+     * {@link ClientTransport#accept} or {@link ClientTransport#refuse}.
      */
-    public void connect(ConnectPacket packet, Transport transport) {
+    public void connect(ConnectPacket packet, ClientTransport transport) {
         var client = new Client(
                 packet.client(),
                 lastConnection.incrementAndGet(),
@@ -161,7 +161,7 @@ public final class Connections implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<Client> authenticate(Client client, ConnectPacket packet, Transport transport) {
+    private CompletableFuture<Client> authenticate(Client client, ConnectPacket packet, ClientTransport transport) {
         if (packet.authenticationMethod().isPresent()) {
             return CompletableFuture.failedFuture(new DeniedException(
                     "authentication_method",
@@ -179,7 +179,7 @@ public final class Connections implements AutoCloseable {
         });
     }
 
-    private Connection check(Client client, ConnectPacket packet, Transport transport) {
+    private Connection check(Client client, ConnectPacket packet, ClientTransport transport) {
         if (!client.acl().map(Acl::hasGrants).orElse(true)) {
             throw new DeniedException(
                     "no_role",
@@ -280,7 +280,7 @@ public final class Connections implements AutoCloseable {
         });
     }
 
-    private void refuse(Client client, Transport transport, Throwable failure) {
+    private void refuse(Client client, ClientTransport transport, Throwable failure) {
         if (failure.getCause() instanceof DeniedException e) {
             refusals.countAndLog(client, "connect", e.denied.reason(), e.denied.detail());
             transport.disconnect(e.denied.code(), e.denied.text());
@@ -315,7 +315,7 @@ public final class Connections implements AutoCloseable {
      */
     private void accept(
             Client client,
-            Transport transport,
+            ClientTransport transport,
             @Nullable ReportedLocation reported,
             @Nullable ClientWill will,
             boolean sessionPresent,
@@ -332,7 +332,7 @@ public final class Connections implements AutoCloseable {
                 new PublishQuota(openQuota(client), config.names()),
                 splitters);
         var publisher = publishing.backpressure().open(client.chargedUser());
-        PublishIntake publishes = new InboundPublishes(
+        PublishIntake publishes = new PublishHandler(
                 client,
                 transport,
                 publisher,
@@ -355,7 +355,7 @@ public final class Connections implements AutoCloseable {
                 config.maxExpirySeconds(),
                 publisher,
                 publishes,
-                new InboundSubscriptions(
+                new SubscribeHandler(
                         client,
                         transport,
                         subscribeRules,

@@ -91,7 +91,7 @@ final class DerivedPublications {
      */
     Progress publish(
             Client client,
-            Transport transport,
+            ClientTransport transport,
             ApplicationMessage message,
             PublishRule.Match rule,
             PublishQuota quota,
@@ -123,7 +123,7 @@ final class DerivedPublications {
     /** The work on one message. Its steps run one after the other, on changing threads. */
     private final class Job {
         private final Client client;
-        private final Transport transport;
+        private final ClientTransport transport;
         private final ApplicationMessage original;
         private final PublishRule.Match rule;
         private final PublishQuota quota;
@@ -145,7 +145,7 @@ final class DerivedPublications {
 
         Job(
                 Client client,
-                Transport transport,
+                ClientTransport transport,
                 ApplicationMessage original,
                 PublishRule.Match rule,
                 PublishQuota quota,

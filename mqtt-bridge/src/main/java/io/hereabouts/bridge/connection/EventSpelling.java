@@ -2,12 +2,12 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.model.text.Spelling;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.Optional;
 

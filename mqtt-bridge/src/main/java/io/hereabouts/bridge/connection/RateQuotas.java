@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.runtime.LruCache;
-import io.hereabouts.edgeapi.security.RateLimit;
+import io.hereabouts.security.RateLimit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

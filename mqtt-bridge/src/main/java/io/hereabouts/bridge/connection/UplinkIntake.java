@@ -11,7 +11,6 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.relay.UploadSummary;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
@@ -24,6 +23,7 @@ import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.subscription.Constraint;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -48,7 +48,7 @@ final class UplinkIntake implements PublishIntake {
     private static final long MEMBERS_OVERHEAD_BYTES = 1_000;
 
     private final Client client;
-    private final Transport transport;
+    private final ClientTransport transport;
     private final PublishIntake others;
     private final FieldEdges fieldEdges;
     private final FieldEdges.Upload upload;
@@ -65,7 +65,7 @@ final class UplinkIntake implements PublishIntake {
      */
     UplinkIntake(
             Client client,
-            Transport transport,
+            ClientTransport transport,
             PublishIntake others,
             FieldEdges fieldEdges,
             Publishing publishing,

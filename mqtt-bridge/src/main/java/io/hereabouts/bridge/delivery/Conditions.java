@@ -1,13 +1,13 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

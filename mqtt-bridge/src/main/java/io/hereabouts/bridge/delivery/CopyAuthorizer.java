@@ -4,10 +4,10 @@ import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.security.Selection;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.schemas.mqtt.SystemTopics;
+import io.hereabouts.schemas.subscription.Subscription;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Authorizes each copy at the moment when it is sent or resent. A change of the security file therefore applies to all
  * queues at once, although no queue is read or written for it. Owned by the edge loop.
  */
-final class CopyAuthorizer {
+public final class CopyAuthorizer {
 
     private final ClientTable sessions;
     private final SubscriptionTable subscriptions;
@@ -34,8 +34,7 @@ final class CopyAuthorizer {
      *
      * @return null if the client, which must be connected, may not receive the copy at all
      */
-    @Nullable
-    Recipient authorize(Recipient queued, String topic) {
+    public @Nullable Recipient authorize(Recipient queued, String topic) {
         ClientAttributes client = sessions.of(queued.client());
         if (client.admission() == null) {
             return queued;
@@ -45,7 +44,7 @@ final class CopyAuthorizer {
         if (form.names().isEmpty()
                 && form.events().isEmpty()
                 && form.topicPrefix().isEmpty()) {
-            return grants.mayRead(topic, Selection.PLAIN) || SystemTopics.isStatus(topic) ? queued : null;
+            return grants.mayRead(topic, ConstraintFacts.PLAIN) || SystemTopics.isStatus(topic) ? queued : null;
         }
         List<Cause> causes = queued.causes().isEmpty() ? inferCauses(queued, topic) : queued.causes();
         List<Cause> allowed = causes.stream()
@@ -55,7 +54,7 @@ final class CopyAuthorizer {
             return null;
         }
         Recipient rest = allowed.size() == queued.causes().size() ? queued : restrict(queued, allowed);
-        return allowed.stream().anyMatch(Cause::covered) || grants.mayRead(topic, Selection.PLAIN)
+        return allowed.stream().anyMatch(Cause::covered) || grants.mayRead(topic, ConstraintFacts.PLAIN)
                 ? rest
                 : rest.with(form.topicPrefix(), rest.form().events(), /* redacted= */ true);
     }

@@ -2,7 +2,6 @@ package io.hereabouts.bridge.delivery;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;
@@ -10,6 +9,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.Constraint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
     public record NamedEvent(Event event, String name) {
 
         /** Parses the result of {@link #text}, which is how a stored queue encodes an event. */
-        static NamedEvent parse(String text) {
+        public static NamedEvent parse(String text) {
             int space = text.indexOf(' ');
             if (space < 0) {
                 throw new IllegalArgumentException("expected an event and a name, found '" + text + "'");
@@ -38,13 +38,13 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
         }
 
         /** Returns the value of the user property {@code detect}, such as {@code enter depot}. */
-        String text() {
+        public String text() {
             return event + " " + name;
         }
     }
 
     /** Returns whether the topic name, with the prefix added, still fits MQTT's limit of 65,535 bytes. */
-    boolean fits(Message message) {
+    public boolean fits(Message message) {
         return topicPrefix.isEmpty()
                 || PacketSize.utf8(topicPrefix + message.publication().getTopic()) <= Message.MAX_FIELD_BYTES;
     }
@@ -53,12 +53,12 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
      * Returns whether the copy has an event that no later fix will report again, which is any event except
      * {@code inside}. Such a copy must not expire with the Message Expiry Interval of its fix.
      */
-    boolean reportsChange() {
+    public boolean reportsChange() {
         return !events.isEmpty() && events.stream().anyMatch(each -> each.event() != Event.INSIDE);
     }
 
     /** Returns the message as it is sent to the client: with the topic prefix, and redacted if necessary. */
-    Message apply(Message message, UserPropertyNames properties) {
+    public Message apply(Message message, UserPropertyNames properties) {
         if (redacted) {
             return redact(message, properties);
         }

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -67,7 +67,7 @@ public interface DeliveryLog {
         CompletableFuture<Long> append(ProducerRecord<byte[], byte[]> record);
     }
 
-    /** Returns the writer for {@link Parking}; empty if this log, such as a journal, cannot park messages. */
+    /** Returns the writer for {@code Parking}; empty if this log, such as a journal, cannot park messages. */
     default Optional<Appender> appender() {
         return Optional.empty();
     }

@@ -3,7 +3,7 @@ package io.hereabouts.bridge.delivery;
 import io.hereabouts.schemas.avro.Publication;
 
 /** The rules for MQTT's Message Expiry Interval. */
-final class Expiry {
+public final class Expiry {
 
     private static final long LONGEST_SECONDS = 0xFFFF_FFFFL;
 
@@ -27,7 +27,7 @@ final class Expiry {
     }
 
     /** Returns whether a message has expired. A QoS 2 message no longer expires once it was sent (MQTT 5.0 §4.3.3). */
-    static boolean isTooLate(long expiresAt, int qos, boolean sentBefore, long now) {
+    public static boolean isTooLate(long expiresAt, int qos, boolean sentBefore, long now) {
         return expiresAt <= now && !(qos == 2 && sentBefore);
     }
 

@@ -6,13 +6,13 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public final class FanOut {
     private final ClientTable sessions;
     private final Events events;
     private final EdgeMetrics metrics;
-    private final ExactTests tests;
+    private final ConditionMatcher matcher;
     private final UserPropertyNames names;
 
     /**
@@ -63,7 +63,7 @@ public final class FanOut {
         this.table = table;
         this.sessions = sessions;
         this.metrics = metrics;
-        this.tests = new ExactTests(table, sessions, metrics, quotas);
+        this.matcher = new ConditionMatcher(table, sessions, metrics, quotas);
         Predicate<String> isCatchingUp = client -> sessions.of(client).isCatchingUp();
         this.events = new Events(metrics, Events.MAX_BYTES, sessions::userOf, isCatchingUp);
         table.addListener(events);
@@ -96,7 +96,7 @@ public final class FanOut {
      * Returns the recipients of a message among the subscriptions that pass {@code included}, together with the
      * recipients of the {@code detected} events.
      */
-    List<Recipient> expand(
+    public List<Recipient> expand(
             List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
         List<Subscription> unshared = new ArrayList<>(handles.size());
@@ -135,7 +135,7 @@ public final class FanOut {
         }
         for (Detected event : detected) {
             Subscription subscription = event.subscription();
-            if (!isLocal(subscription, publication) && tests.passesContentFilter(subscription, message)) {
+            if (!isLocal(subscription, publication) && matcher.passesContentFilter(subscription, message)) {
 
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients(hasUser(client)))
@@ -157,11 +157,11 @@ public final class FanOut {
         return sessions.userOf(client) != null;
     }
 
-    CopyAuthorizer newAuthorizer() {
+    public CopyAuthorizer newAuthorizer() {
         return new CopyAuthorizer(sessions, table);
     }
 
-    void setUpgradesQos(String client, boolean upgrades) {
+    public void setUpgradesQos(String client, boolean upgrades) {
         if (upgrades) {
             upgrading.add(client);
         } else {
@@ -179,7 +179,7 @@ public final class FanOut {
      *
      * @param isNew selects the clients whose sessions have not yet processed the delivery
      */
-    List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
+    public List<Detected> detect(List<Long> handles, Routed routed, Predicate<String> isNew) {
         return detect(handles, routed, /* isForAll= */ false, isNew);
     }
 
@@ -188,7 +188,7 @@ public final class FanOut {
      * delivery applies to all sessions that are not catching up, so these sessions can share the work and the stored
      * fix.
      */
-    List<Detected> detectLive(List<Long> handles, Routed routed, Predicate<String> isNew) {
+    public List<Detected> detectLive(List<Long> handles, Routed routed, Predicate<String> isNew) {
         return detect(handles, routed, /* isForAll= */ routed.message().geofence() == null, isNew);
     }
 
@@ -200,7 +200,7 @@ public final class FanOut {
         return events.detect(
                 message.publication().getTopic(), handles, routed.fix(names), isForAll, (client, detection) -> {
                     if (isNew.test(client) && isInside(client, message)) {
-                        tests.detect(client, message, detection);
+                        matcher.detect(client, message, detection);
                     }
                 });
     }
@@ -237,7 +237,7 @@ public final class FanOut {
         return subscription.constraint().detection() == null
                 && !isLocal(subscription, message.publication())
                 && isInside(subscription.client(), message)
-                && tests.meetsConstraint(subscription, message);
+                && matcher.meetsConstraint(subscription, message);
     }
 
     /** Returns whether the client is now inside the message's geofence. Always true if the message has no geofence. */
@@ -247,7 +247,7 @@ public final class FanOut {
 
     /** Like {@link #isInside(String, Message)}, for a message with this geofence; null for none. */
     public boolean isInside(String client, @Nullable Area geofence) {
-        return tests.isInside(client, geofence);
+        return matcher.isInside(client, geofence);
     }
 
     public Events events() {

@@ -14,11 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -78,6 +83,22 @@ public final class KafkaDeliveryLog implements DeliveryLog {
             lookups.add(new LogReader(lifecycle, loop, lookup, cache::add));
         }
         loop.every(CACHE_LIFETIME, cache::clear);
+    }
+
+    /**
+     * Returns the end offset of a partition, with its leader epoch.
+     *
+     * @throws KafkaException if Kafka does not answer
+     */
+    public static ListOffsetsResultInfo fetchEnd(Admin admin, TopicPartition partition, ListOffsetsOptions options)
+            throws InterruptedException {
+        try {
+            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
+                    .partitionResult(partition)
+                    .get();
+        } catch (ExecutionException e) {
+            throw new KafkaException("Failed to fetch the end offset of " + partition + ": " + e.getCause(), e);
+        }
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.hereabouts.schemas.avro.EdgeCheckpoint;
  */
 public record LogPosition(EdgeId edge, long offset, int leaderEpoch, Watermarks watermarks) {
 
-    static final int UNKNOWN_EPOCH = -1;
+    public static final int UNKNOWN_EPOCH = -1;
 
     /** Creates a position whose leader epoch is unknown. */
     public LogPosition(EdgeId edge, long offset, Watermarks watermarks) {

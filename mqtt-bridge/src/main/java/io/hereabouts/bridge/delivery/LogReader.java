@@ -172,7 +172,7 @@ final class LogReader {
         long valid = position.offset();
         if (!reader.consumer().partitionsFor(log.topic()).isEmpty()) {
             var timeout = new ListOffsetsOptions().timeoutMs((int) REQUEUE_AFTER.toMillis());
-            var end = DeliveryConsumer.fetchEnd(admin, log, timeout);
+            var end = KafkaDeliveryLog.fetchEnd(admin, log, timeout);
             var stored = new OffsetAndMetadata(valid, Optional.of(position.leaderEpoch()), "");
             try {
                 seek(log, valid);

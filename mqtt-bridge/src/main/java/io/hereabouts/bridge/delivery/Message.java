@@ -90,7 +90,7 @@ public record Message(
     }
 
     /** Returns a copy of this message that is sent with the user property {@code event-time}. */
-    Message withEventTime(UserPropertyNames names) {
+    public Message withEventTime(UserPropertyNames names) {
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
     }
 

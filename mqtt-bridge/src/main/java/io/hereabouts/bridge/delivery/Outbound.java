@@ -1,16 +1,16 @@
 package io.hereabouts.bridge.delivery;
 
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.Constraint;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
-/** A packet that an {@link Outbox} sends to its client. */
+/** A packet that an {@code Outbox} sends to its client. */
 public sealed interface Outbound {
 
     /** Returns the Packet Identifier, which is 0 for a PUBLISH of QoS 0. */
@@ -44,7 +44,7 @@ public sealed interface Outbound {
             this(recipient, message, packetId, duplicate, expiresAt, names, 0);
         }
 
-        Publish withLost(long count) {
+        public Publish withLost(long count) {
             return new Publish(recipient, message, packetId, duplicate, expiresAt, names, count);
         }
 

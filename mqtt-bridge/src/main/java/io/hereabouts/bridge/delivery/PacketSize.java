@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the encoded size of a PUBLISH packet in bytes (MQTT 5.0 §2.1.4, §3.3). */
-final class PacketSize {
+public final class PacketSize {
 
     /** The size of the largest packet that MQTT allows. A client with this Maximum Packet Size accepts every packet. */
-    static final long MAX = 268_435_460L;
+    public static final long MAX = 268_435_460L;
 
     /** The size of the byte that identifies a packet or a property. */
     private static final int TYPE = 1;
@@ -19,7 +19,7 @@ final class PacketSize {
 
     private PacketSize() {}
 
-    static long of(Outbound.Publish packet) {
+    public static long of(Outbound.Publish packet) {
         Publication publication = packet.message().publication();
         long properties = properties(packet);
         long remaining = text(publication.getTopic())

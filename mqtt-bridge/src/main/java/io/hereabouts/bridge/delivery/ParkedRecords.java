@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /**
- * The format of the records that {@link Parking} writes. Such a record is a delivery without handles, so it matches no
+ * The format of the records that {@code Parking} writes. Such a record is a delivery without handles, so it matches no
  * subscription. Its header {@code parked} holds the log append time of the original delivery.
  */
 public final class ParkedRecords {
@@ -21,7 +21,7 @@ public final class ParkedRecords {
 
     private ParkedRecords() {}
 
-    static ProducerRecord<byte[], byte[]> of(TopicPartition log, Message message, long appendedAt) {
+    public static ProducerRecord<byte[], byte[]> of(TopicPartition log, Message message, long appendedAt) {
         var delivery = new Delivery(0, 0, 0L, 0, 0L, List.of(), ByteBuffer.wrap(Framing.encode(message.publication())));
         byte[] key = message.key().getBytes(StandardCharsets.UTF_8);
         var record = new ProducerRecord<>(log.topic(), log.partition(), key, Framing.encode(delivery));
@@ -40,7 +40,7 @@ public final class ParkedRecords {
     }
 
     /** Returns the log append time of the record, or of the original delivery if the record is a parked message. */
-    static long firstAppendedAt(ConsumerRecord<?, ?> record) {
+    public static long firstAppendedAt(ConsumerRecord<?, ?> record) {
         return isParked(record)
                 ? ByteBuffer.wrap(record.headers().lastHeader(HEADER).value()).getLong()
                 : record.timestamp();

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
-import io.hereabouts.edgeapi.subscription.Constraint;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.subscription.Constraint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public record Recipient(
      * Returns a copy of this recipient with a topic prefix and events. If the copy is redacted, the names of the
      * subscriptions appear only in the events.
      */
-    Recipient with(String topicPrefix, List<NamedEvent> events, boolean redacted) {
+    public Recipient with(String topicPrefix, List<NamedEvent> events, boolean redacted) {
         return new Recipient(
                 client,
                 qos,
@@ -54,11 +54,11 @@ public record Recipient(
                 causes);
     }
 
-    Recipient causedBy(List<Cause> all) {
+    public Recipient causedBy(List<Cause> all) {
         return new Recipient(client, qos, subscriptionIdentifiers, retain, group, form, List.copyOf(all));
     }
 
-    Recipient withClient(String other) {
+    public Recipient withClient(String other) {
         return new Recipient(other, qos, subscriptionIdentifiers, retain, group, form, causes);
     }
 
@@ -71,11 +71,11 @@ public record Recipient(
      * Returns whether a restored session would find this copy again by rereading the deliveries. That is not the case
      * for retained messages and shared subscriptions, so a cursor must list those copies.
      */
-    boolean isReproducible() {
+    public boolean isReproducible() {
         return group == null && retain != RetainFlag.RETAINED;
     }
 
-    List<String> names(NameKind kind) {
+    public List<String> names(NameKind kind) {
         return names().stream()
                 .filter(name -> name.kind() == kind)
                 .map(Constraint.Name::value)

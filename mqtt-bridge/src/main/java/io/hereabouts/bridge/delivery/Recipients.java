@@ -2,10 +2,10 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
 import io.hereabouts.bridge.event.Detected;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

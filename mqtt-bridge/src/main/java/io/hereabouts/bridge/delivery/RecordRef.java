@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * only this reference in memory.
  *
  * @param appendedAt the record's timestamp, which distinguishes the record from one at the same offset of a recreated
- *     Kafka topic. A {@linkplain Parking parked} message keeps the timestamp of its first record.
+ *     Kafka topic. A parked message keeps the timestamp of its first record.
  * @param expiresAt when the message expires, in milliseconds since 1970; {@link Long#MAX_VALUE} for never
  * @param size the {@link DecodedSize} of the message in bytes
  */
@@ -29,17 +29,17 @@ public record RecordRef(TopicPartition log, long offset, long appendedAt, long e
     /**
      * Creates a dummy reference for a QoS 0 message that is in no Kafka topic, and is therefore never stored or loaded.
      */
-    static RecordRef unstored(Publication publication) {
+    public static RecordRef unstored(Publication publication) {
         int size = publication.getTopic().length() + publication.getPayload().remaining();
         return new RecordRef(new TopicPartition("", 0), -1, publication.getEventTime(), Long.MAX_VALUE, size);
     }
 
-    RecordRef withoutExpiry() {
+    public RecordRef withoutExpiry() {
         return expiresAt == Long.MAX_VALUE ? this : new RecordRef(log, offset, appendedAt, Long.MAX_VALUE, size);
     }
 
     /** Returns the estimated memory of the loaded message, in bytes. */
-    int loadedBytes() {
+    public int loadedBytes() {
         return size + OVERHEAD_BYTES;
     }
 }

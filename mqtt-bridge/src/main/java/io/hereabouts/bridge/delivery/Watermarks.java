@@ -63,7 +63,7 @@ public final class Watermarks {
     }
 
     /** Returns the log truncation that a delivery reveals, if the delivery is new although its offset has been seen. */
-    Optional<Truncation> truncationBefore(Delivery delivery, TopicCatalogue topics) {
+    public Optional<Truncation> truncationBefore(Delivery delivery, TopicCatalogue topics) {
         int at = Arrays.binarySearch(sources, source(delivery.getGeneration(), delivery.getPartition()));
         if (at < 0 || delivery.getLeaderEpoch() <= leaderEpochs[at] || delivery.getOffset() > offsets[at]) {
             return Optional.empty();
@@ -120,7 +120,7 @@ public final class Watermarks {
     }
 
     /** Returns equal watermarks that share as much memory as possible with {@code other}. Neither may change later. */
-    Watermarks sharedWith(Watermarks other) {
+    public Watermarks sharedWith(Watermarks other) {
         if (!Arrays.equals(sources, other.sources) || !Arrays.equals(leaderEpochs, other.leaderEpochs)) {
             return this;
         }
@@ -134,7 +134,7 @@ public final class Watermarks {
     }
 
     /** Returns new watermarks that have, for each partition, the later position of this object and {@code other}. */
-    Watermarks merged(Watermarks other) {
+    public Watermarks merged(Watermarks other) {
         Watermarks merged = new Watermarks();
         // These two arrays can be shared, because they are replaced and never changed.
         merged.sources = sources;

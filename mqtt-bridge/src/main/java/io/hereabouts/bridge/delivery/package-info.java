@@ -1,11 +1,9 @@
 /**
- * Takes publications from the edge's Kafka topic of deliveries to the subscribers.
+ * The deliveries of an edge, and the recipients of each delivery.
  *
- * <p>{@code DeliveryConsumer} reads the deliveries, {@code DeliveryDispatcher} deduplicates them, and {@code FanOut}
- * finds the recipients. The {@code Outbox} of each session queues its copies, and a {@code Transmitter} sends them
- * while the client is connected. {@code CatchUp} reads the deliveries that restored sessions have missed.
- * {@code Parking} copies old queued messages, so that Kafka can delete the deliveries around them. Start reading at
- * {@code DeliveryDispatcher}.
+ * <p>A {@code DeliveryLog} reads the edge's Kafka topic of deliveries at any offset, and {@code Watermarks} recognize
+ * duplicates in it. {@code FanOut} finds the clients that receive a {@code Message}, and {@code ConditionMatcher} tests
+ * their geofences and content filters. Start reading at {@code FanOut}.
  */
 @NullMarked
 package io.hereabouts.bridge.delivery;

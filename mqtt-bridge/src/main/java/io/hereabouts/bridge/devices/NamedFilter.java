@@ -1,13 +1,13 @@
 package io.hereabouts.bridge.devices;
 
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.ConstraintParser;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.ConstraintParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;

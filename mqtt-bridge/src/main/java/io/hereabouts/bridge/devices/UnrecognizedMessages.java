@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.devices;
 
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;

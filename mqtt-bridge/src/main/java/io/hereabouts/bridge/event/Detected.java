@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.event;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Event;
+import io.hereabouts.schemas.subscription.Subscription;
 
 /**
  * A geofence event, such as an enter or exit, that was detected for one subscription.

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.event;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
@@ -9,6 +8,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.hereabouts.bridge.event;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.hereabouts.bridge.listener;
 
 import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
 
+import io.hereabouts.bridge.connection.ClientTransport;
 import io.hereabouts.bridge.connection.PublishIntake;
 import io.hereabouts.bridge.connection.RateQuotas;
 import io.hereabouts.bridge.connection.SubscribeIntake;
-import io.hereabouts.bridge.connection.Transport;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.MqttProtocol;
@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last handler of a connection's pipeline, and the {@link Transport} that the edge uses for the connection.
+ * The last handler of a connection's pipeline, and the {@link ClientTransport} that the edge uses for the connection.
  *
  * <pre>
  * AWAITING_CONNECT → AUTHENTICATING → AWAITING_SESSION → ACCEPTED, and from each of these states → ENDED
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * The connection ends as soon as either side has decided so, even if its socket stays open a little longer. All state
  * is confined to the connection's event loop.
  */
-final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Transport {
+final class ConnectionHandler extends ChannelInboundHandlerAdapter implements ClientTransport {
 
     /** The time from the start of a connection until its CONNECT must have arrived, including all handshakes. */
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
@@ -96,7 +96,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
     private final Duration publishTimeout;
     private final InstantSource clock;
     private final RefusalListener refusals;
-    private final BiConsumer<ConnectPacket, Transport> edge;
+    private final BiConsumer<ConnectPacket, ClientTransport> edge;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Future<?> connectTimeout;
     private State state = State.AWAITING_CONNECT;
@@ -117,7 +117,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Tr
             Duration publishTimeout,
             InstantSource clock,
             RefusalListener refusals,
-            BiConsumer<ConnectPacket, Transport> edge) {
+            BiConsumer<ConnectPacket, ClientTransport> edge) {
         this.channel = channel;
         this.framer = framer;
         this.memory = memory;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.listener;
 
 import io.hereabouts.bridge.config.Listeners;
-import io.hereabouts.bridge.connection.Transport;
+import io.hereabouts.bridge.connection.ClientTransport;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -40,7 +40,7 @@ final class ConnectionPipeline {
     private final Supplier<SslContext> tls;
     private final InstantSource clock;
     private final ConnectionHandler.RefusalListener refusals;
-    private final BiConsumer<ConnectPacket, Transport> edge;
+    private final BiConsumer<ConnectPacket, ClientTransport> edge;
     private final ConnectedClients clients;
     private final SharedBudget unauthenticatedMemory = new SharedBudget(UnauthenticatedBytes.SHARED_BYTES);
     private final SharedBudget aliasMemory = new SharedBudget(TopicAliases.SHARED_BYTES);
@@ -60,7 +60,7 @@ final class ConnectionPipeline {
             Supplier<SslContext> tls,
             InstantSource clock,
             ConnectionHandler.RefusalListener refusals,
-            BiConsumer<ConnectPacket, Transport> edge) {
+            BiConsumer<ConnectPacket, ClientTransport> edge) {
         this.listeners = listeners;
         this.hasSecurityFile = hasSecurityFile;
         this.maxPacketBytes = maxPacketBytes;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.listener;
 
-import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.SubscribePacket;

@@ -2,9 +2,9 @@ package io.hereabouts.bridge.listener;
 
 import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
 
-import io.hereabouts.bridge.connection.Transport;
-import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.connection.ClientTransport;
 import io.hereabouts.bridge.delivery.Outbound;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -57,7 +57,7 @@ final class OutgoingPublishes {
         this.clock = clock;
     }
 
-    /** Writes packets in order; see {@link Transport#send}. */
+    /** Writes packets in order; see {@link ClientTransport#send}. */
     void send(List<Outbound> packets, @Nullable Runnable written) {
         long now = clock.millis();
         for (int i = 0; i < packets.size(); i++) {

@@ -19,16 +19,16 @@ import static io.netty.handler.codec.mqtt.MqttProperties.TOPIC_ALIAS;
 import static io.netty.handler.codec.mqtt.MqttProperties.WILL_DELAY_INTERVAL;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.packet.SubscribePacket;
 import io.hereabouts.bridge.packet.UnsubscribePacket;
 import io.hereabouts.bridge.packet.UserProperties;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.packet;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.Map;
 

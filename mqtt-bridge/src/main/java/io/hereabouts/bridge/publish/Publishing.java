@@ -6,7 +6,7 @@ import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.kafka.EntityPoints;
+import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.WillHeader;

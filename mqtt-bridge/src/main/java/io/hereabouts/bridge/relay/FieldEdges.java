@@ -11,7 +11,6 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.FieldReport;
@@ -22,6 +21,7 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +48,7 @@ public final class FieldEdges {
     private final SubscriptionTable table;
     private final StatusTopics statuses;
     private final Supplier<Generations> generations;
-    private final Uploads uploads;
+    private final UploadDeduplicator uploads;
 
     private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
 
@@ -71,7 +71,7 @@ public final class FieldEdges {
         this.table = table;
         this.statuses = statuses;
         this.generations = generations;
-        this.uploads = new Uploads(registry, loop.clock(), metrics::duplicate);
+        this.uploads = new UploadDeduplicator(registry, loop.clock(), metrics::duplicate);
         loop.every(Peers.ROUND, () -> uploads.store(sessions::store));
         lifecycle.onClose(() -> uploads.store(sessions::store));
         loop.every(EdgeLoop.SWEEP, () -> backlogs.values()
@@ -117,7 +117,7 @@ public final class FieldEdges {
      * @param user the authenticated user; empty for an anonymous connection
      */
     public Upload open(String user) {
-        Map<SessionKey, Uploads.Chain> chains = new HashMap<>();
+        Map<SessionKey, UploadDeduplicator.Chain> chains = new HashMap<>();
         return (relayed, isRetained, write) -> uploads.write(
                 chains, SessionKey.upload(user, relayed.getEpoch()), relayed.getSequence(), isRetained, write);
     }

@@ -2,11 +2,11 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.neighborhood.Membership;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.schemas.subscription.Subscription;
 
 /** The request of one subscription for retained messages. Compared by identity: each SUBSCRIBE makes new requests. */
 final class RetainedRequest {

@@ -2,15 +2,15 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
-import io.hereabouts.bridge.delivery.Outboxes;
-import io.hereabouts.bridge.delivery.Placeholder;
+import io.hereabouts.bridge.outbox.Outboxes;
+import io.hereabouts.bridge.outbox.Placeholder;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

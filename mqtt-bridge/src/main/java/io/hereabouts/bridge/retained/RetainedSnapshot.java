@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Watermarks;
-import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.lang.ref.Reference;
 import java.util.Iterator;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.bridge.config.HeapPlan;
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.edgeapi.security.Admission;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.security.Admission;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

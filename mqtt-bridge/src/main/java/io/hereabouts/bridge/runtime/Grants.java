@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
-import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.security.ConstraintFacts;
 
 /** What a session may learn under the current security file. Grants also apply while the client is offline. */
 public interface Grants {
@@ -18,7 +18,7 @@ public interface Grants {
     boolean mayFollowReferences(NeighborhoodId neighborhood);
 
     /** Returns whether the client may read this topic name through a subscription with this selection. */
-    boolean mayRead(String topic, Selection selection);
+    boolean mayRead(String topic, ConstraintFacts selection);
 
     private static Grants always(boolean allowed) {
         return new Grants() {
@@ -33,7 +33,7 @@ public interface Grants {
             }
 
             @Override
-            public boolean mayRead(String topic, Selection selection) {
+            public boolean mayRead(String topic, ConstraintFacts selection) {
                 return allowed;
             }
         };

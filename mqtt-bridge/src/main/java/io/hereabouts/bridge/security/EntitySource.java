@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.edgeapi.security.EntityLookup;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.security.EntityLookup;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.security;
 
-import io.hereabouts.edgeapi.admin.EdgeSummary.Refusal;
-import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.EdgeSummary.Refusal;
+import io.hereabouts.security.Audit;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

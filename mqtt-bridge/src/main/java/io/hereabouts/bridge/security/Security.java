@@ -9,13 +9,6 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.edgeapi.security.AccessControl;
-import io.hereabouts.edgeapi.security.Acl;
-import io.hereabouts.edgeapi.security.Admission;
-import io.hereabouts.edgeapi.security.Audit;
-import io.hereabouts.edgeapi.security.Selection;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
@@ -27,6 +20,13 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.mqtt.SystemTopics;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
+import io.hereabouts.security.AccessControl;
+import io.hereabouts.security.Acl;
+import io.hereabouts.security.Admission;
+import io.hereabouts.security.Audit;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -230,7 +230,7 @@ public final class Security {
 
     private Optional<String> missingGrant(Admission admission, Acl acl, Subscription wanted) {
         AccessControl file = access.orElseThrow();
-        Selection selection = Selection.of(wanted.constraint());
+        ConstraintFacts selection = ConstraintFacts.of(wanted.constraint());
         if (!acl.maySubscribe(wanted.topicFilter(), selection)) {
             if (acl.hasSubscribeGrantOn(wanted.topicFilter(), /* geofence= */ false)) {
                 return Optional.of(describe(wanted.constraint(), selection.neighborhood() != null));

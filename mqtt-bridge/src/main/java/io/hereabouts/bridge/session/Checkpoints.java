@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.LogPosition;
-import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
+import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.shared.SharedSubscriptions;

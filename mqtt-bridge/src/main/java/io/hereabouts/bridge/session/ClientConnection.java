@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Link;
+import io.hereabouts.bridge.outbox.Link;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.StoredAdmission;

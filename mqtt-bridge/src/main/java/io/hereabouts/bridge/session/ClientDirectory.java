@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.security.Audit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

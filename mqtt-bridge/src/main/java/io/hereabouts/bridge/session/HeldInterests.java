@@ -2,10 +2,10 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;

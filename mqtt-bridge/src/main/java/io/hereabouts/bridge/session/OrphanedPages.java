@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.OrphanedCopies;
+import io.hereabouts.bridge.outbox.OrphanedCopies;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.SessionClaim;

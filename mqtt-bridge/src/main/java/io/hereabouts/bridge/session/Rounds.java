@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Parking;
+import io.hereabouts.bridge.outbox.Parking;
 import io.hereabouts.bridge.runtime.Peers;
 import java.time.Duration;
 

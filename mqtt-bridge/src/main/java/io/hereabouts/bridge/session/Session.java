@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Outbox;
+import io.hereabouts.bridge.outbox.Outbox;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,6 @@ package io.hereabouts.bridge.session;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
@@ -11,6 +10,7 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.ClientTable.Abort;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.edgeapi.admin.Pruning;
+import io.hereabouts.edgeapi.Pruning;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.time.Duration;

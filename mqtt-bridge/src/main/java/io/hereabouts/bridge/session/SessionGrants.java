@@ -2,12 +2,12 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.Grants;
-import io.hereabouts.edgeapi.security.AccessControl;
-import io.hereabouts.edgeapi.security.Acl;
-import io.hereabouts.edgeapi.security.Admission;
-import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.security.AccessControl;
+import io.hereabouts.security.Acl;
+import io.hereabouts.security.Admission;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ final class SessionGrants implements Grants {
     }
 
     @Override
-    public boolean mayRead(String topic, Selection selection) {
+    public boolean mayRead(String topic, ConstraintFacts selection) {
         long version = access.version();
         if (cached == null || cached.version != version) {
             cached = admission()

@@ -1,12 +1,12 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.Acknowledgement;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionService;
-import io.hereabouts.edgeapi.admin.Pruning;
+import io.hereabouts.edgeapi.Pruning;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.StoredOutbox;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
+import io.hereabouts.bridge.outbox.StoredOutbox;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

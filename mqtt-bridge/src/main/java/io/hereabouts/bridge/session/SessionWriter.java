@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.session;
 
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.Outbox;
-import io.hereabouts.bridge.delivery.Outboxes;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
+import io.hereabouts.bridge.outbox.Outbox;
+import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.WrittenSession.Cursor;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.DeliveryDispatcher;
-import io.hereabouts.bridge.delivery.Outboxes;
-import io.hereabouts.bridge.delivery.Parking;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.outbox.DeliveryDispatcher;
+import io.hereabouts.bridge.outbox.Outboxes;
+import io.hereabouts.bridge.outbox.Parking;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;

@@ -3,8 +3,6 @@ package io.hereabouts.bridge.subscription;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.subscription.PendingSubscription.State;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.interest.Group;
@@ -12,6 +10,8 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -231,7 +231,7 @@ public final class Activations implements SessionListener {
      * A client that may neither follow nor inspect the neighborhood gets the same answer as for an unknown reference.
      */
     private void followReferences(PendingSubscription pending, ReasonCode refusal, String reason, long now) {
-        Verdict obstacle = following.obstacle(pending.wanted).orElse(null);
+        SubscribeResult obstacle = following.obstacle(pending.wanted).orElse(null);
         if (obstacle == null) {
             uncountHandle(pending);
             pending.interests.forEach(interest -> interests.release(interest, pending.waiter));

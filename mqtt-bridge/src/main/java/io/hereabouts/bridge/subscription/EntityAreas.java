@@ -70,7 +70,7 @@ public final class EntityAreas {
 
     private final class Lookup implements Interests.Waiter {
         final CompletableFuture<Polygons> area = new CompletableFuture<>();
-        private final CompletableFuture<Verdict> answer = new CompletableFuture<>();
+        private final CompletableFuture<SubscribeResult> answer = new CompletableFuture<>();
         private final Geofence.OfEntity geofence;
         private final @Nullable String user;
 
@@ -83,12 +83,13 @@ public final class EntityAreas {
             Interest interest = interests.toResolve(geofence.id());
             table.expectArea(geofence.id(), client);
             interests.acquire(interest, geofence.canonicalText(), MONOTONIC.millis(), this);
-            var late = new Verdict(ReasonCode.QUOTA_EXCEEDED, "the entity was not resolved in time, try again later");
+            var late = new SubscribeResult(
+                    ReasonCode.QUOTA_EXCEEDED, "the entity was not resolved in time, try again later");
             EdgeLoop.watch(answer.completeOnTimeout(late, timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAcceptAsync(verdict -> finish(interest, verdict), loop));
         }
 
-        private void finish(Interest interest, Verdict verdict) {
+        private void finish(Interest interest, SubscribeResult verdict) {
             try {
                 area.complete(areaAfter(verdict));
                 if (kept.put(interest, MONOTONIC.millis()) == null) {
@@ -101,8 +102,8 @@ public final class EntityAreas {
             interests.release(interest, this);
         }
 
-        private Polygons areaAfter(Verdict verdict) throws RefusedException {
-            if (!verdict.equals(Verdict.GRANTED)) {
+        private Polygons areaAfter(SubscribeResult verdict) throws RefusedException {
+            if (!verdict.equals(SubscribeResult.GRANTED)) {
                 throw new RefusedException(
                         verdict.code() == ReasonCode.QUOTA_EXCEEDED ? Reason.NOT_ACTIVE : Reason.GEOFENCE,
                         verdict.reason().startsWith("geofence: ") ? verdict.reason() : "geofence: " + verdict.reason());
@@ -127,12 +128,12 @@ public final class EntityAreas {
 
         @Override
         public void active() {
-            answer.complete(Verdict.GRANTED);
+            answer.complete(SubscribeResult.GRANTED);
         }
 
         @Override
         public void refused(ReasonCode reasonCode, String reason) {
-            answer.complete(new Verdict(reasonCode, reason));
+            answer.complete(new SubscribeResult(reasonCode, reason));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,22 +86,22 @@ final class ReferenceFollowing {
     }
 
     /** Returns why a subscription with a descriptor may not follow moving references; empty if it may. */
-    Optional<Verdict> obstacle(Subscription subscription) {
+    Optional<SubscribeResult> obstacle(Subscription subscription) {
         Grants grants = sessions.of(subscription.client()).grants();
         if (!grants.mayFollowReferences(subscription.constraint().granted())) {
-            return Optional.of(new Verdict(
+            return Optional.of(new SubscribeResult(
                     ReasonCode.NOT_AUTHORIZED,
                     "that needs read-state for all entities, or a grant that names the neighborhood"));
         }
         // The members of a group must all have the same neighborhood, whenever they join and whatever their
         // permissions.
         if (subscription.isShared()) {
-            return Optional.of(new Verdict(
+            return Optional.of(new SubscribeResult(
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                     "a shared subscription can follow an entity only with the geofence AROUND (id, meters)"));
         }
         return UplinkProtocol.isFieldEdge(subscription.client())
-                ? Optional.of(new Verdict(
+                ? Optional.of(new SubscribeResult(
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "a field edge cannot follow a moving entity"))
                 : Optional.empty();
     }

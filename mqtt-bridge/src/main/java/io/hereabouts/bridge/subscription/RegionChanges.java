@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.runtime.SessionListener;
-import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

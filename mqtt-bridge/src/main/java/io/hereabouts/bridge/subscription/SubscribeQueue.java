@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +34,7 @@ final class SubscribeQueue {
      *
      * @param suback receives a verdict for each subscription, in the same order
      */
-    record Request(List<Subscription> wanted, Consumer<List<Verdict>> suback) {}
+    record Request(List<Subscription> wanted, Consumer<List<SubscribeResult>> suback) {}
 
     private final Consumer<Request> executor;
     private final Deque<Request> waiting = new ArrayDeque<>(0);

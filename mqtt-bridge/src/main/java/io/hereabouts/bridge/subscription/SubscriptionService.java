@@ -8,8 +8,6 @@ import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
@@ -18,6 +16,8 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.SystemTopics;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -217,7 +217,7 @@ public final class SubscriptionService {
          * @param suback receives a verdict for each subscription, on the edge loop, after the session is stored. It is
          *     not called if the connection has ended before the execution began.
          */
-        void subscribe(List<Subscription> wanted, Consumer<List<Verdict>> suback);
+        void subscribe(List<Subscription> wanted, Consumer<List<SubscribeResult>> suback);
     }
 
     /** Creates the queue that executes the SUBSCRIBE packets of the client's connection with this number. */
@@ -241,7 +241,7 @@ public final class SubscriptionService {
      *
      * @param pending null if the subscription was refused before its activation began
      */
-    private record Attempt(@Nullable PendingSubscription pending, CompletableFuture<Verdict> verdict) {}
+    private record Attempt(@Nullable PendingSubscription pending, CompletableFuture<SubscribeResult> verdict) {}
 
     private Attempt beginWithinLimit(Subscription wanted, Set<Subscription.Key> dollarFilters) {
         if (!wanted.mayMatchStatuses()
@@ -253,21 +253,22 @@ public final class SubscriptionService {
         metrics.refused("subscribe", "many_status_filters");
         String reason = wanted.topicFilter().value() + ": a client has at most " + MAX_DOLLAR_FILTERS
                 + " topic filters for topics that begin with '$', besides those below " + TrackerTopics.EVENTS;
-        return new Attempt(null, CompletableFuture.completedFuture(new Verdict(ReasonCode.QUOTA_EXCEEDED, reason)));
+        return new Attempt(
+                null, CompletableFuture.completedFuture(new SubscribeResult(ReasonCode.QUOTA_EXCEEDED, reason)));
     }
 
     private Attempt begin(Subscription wanted) {
-        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        CompletableFuture<SubscribeResult> verdict = new CompletableFuture<>();
         var outcome = new PendingSubscription.Outcome() {
             @Override
             public void ready() {
-                verdict.complete(Verdict.GRANTED);
+                verdict.complete(SubscribeResult.GRANTED);
             }
 
             @Override
             public void refused(ReasonCode code, String reason) {
                 metrics.refused("subscribe", code == ReasonCode.QUOTA_EXCEEDED ? "not_active" : "resolver");
-                verdict.complete(new Verdict(code, reason));
+                verdict.complete(new SubscribeResult(code, reason));
             }
         };
         long timeout = config.edgeSettings().subscribeTimeout().toMillis();
@@ -285,7 +286,7 @@ public final class SubscriptionService {
                 .thenRunAsync(
                         () -> {
                             List<Subscription> granted = attempts.stream()
-                                    .filter(attempt -> attempt.verdict().join().equals(Verdict.GRANTED))
+                                    .filter(attempt -> attempt.verdict().join().equals(SubscribeResult.GRANTED))
                                     .map(attempt -> Objects.requireNonNull(attempt.pending())
                                             .wanted())
                                     .toList();
@@ -299,7 +300,10 @@ public final class SubscriptionService {
      * are sent after that.
      */
     private void commit(
-            String client, List<Attempt> attempts, RetainedSource.Matches matches, Consumer<List<Verdict>> suback) {
+            String client,
+            List<Attempt> attempts,
+            RetainedSource.Matches matches,
+            Consumer<List<SubscribeResult>> suback) {
         List<CompletableFuture<Void>> beforeSuback = new ArrayList<>();
         List<Runnable> afterSuback = new ArrayList<>();
         for (Attempt attempt : attempts) {
@@ -357,10 +361,10 @@ public final class SubscriptionService {
      * would. The client may be offline. Nothing changes if the subscription is replaced or removed before the new
      * constraint is active. Must be called on the edge loop, and the result completes there too.
      */
-    public CompletableFuture<Verdict> replace(Subscription served, Constraint wanted) {
+    public CompletableFuture<SubscribeResult> replace(Subscription served, Constraint wanted) {
         loop.assertInLoop();
         Attempt attempt = begin(served.with(wanted));
-        CompletableFuture<Verdict> done = new CompletableFuture<>();
+        CompletableFuture<SubscribeResult> done = new CompletableFuture<>();
         whenDecided(List.of(attempt), matches -> {
             if (!served.equals(table.get(served.key()))) {
                 activations.abort(Objects.requireNonNull(attempt.pending()), "the subscription has changed");

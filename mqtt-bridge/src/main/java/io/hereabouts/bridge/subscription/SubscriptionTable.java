@@ -2,8 +2,6 @@ package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.SharedBudget;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Intersection;
@@ -12,6 +10,8 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
 import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

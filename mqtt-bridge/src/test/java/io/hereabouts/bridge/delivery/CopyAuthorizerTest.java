@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.location.ClientLocations;
+import io.hereabouts.bridge.outbox.StoredCopies;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.security.Selection;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
@@ -18,11 +16,13 @@ import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class CopyAuthorizerTest {
@@ -30,7 +30,7 @@ class CopyAuthorizerTest {
     private static final Subscription NORTH = subscription("north", NameKind.NEIGHBORHOOD_ID, 1);
     private static final Subscription SOUTH = subscription("south", NameKind.NEIGHBORHOOD_ID, 2);
 
-    private record Allowed(List<Selection> selections) implements Grants {
+    private record Allowed(List<ConstraintFacts> selections) implements Grants {
         @Override
         public boolean mayInspect(NeighborhoodId neighborhood) {
             return false;
@@ -42,7 +42,7 @@ class CopyAuthorizerTest {
         }
 
         @Override
-        public boolean mayRead(String topic, Selection selection) {
+        public boolean mayRead(String topic, ConstraintFacts selection) {
             return selections.contains(selection);
         }
     }
@@ -62,8 +62,8 @@ class CopyAuthorizerTest {
                 new Subscription.Options(1, false, false, 0, number));
     }
 
-    private static Selection of(Subscription subscription) {
-        return Selection.of(subscription.constraint());
+    private static ConstraintFacts of(Subscription subscription) {
+        return ConstraintFacts.of(subscription.constraint());
     }
 
     /** Returns the recipient of these events, as it is read from a stored page. */
@@ -72,11 +72,10 @@ class CopyAuthorizerTest {
         List.of(events).forEach(recipients::detected);
         List<Recipient> out = new ArrayList<>();
         recipients.addTo(out, 1);
-        var copy = new Copy(new RecordRef(new TopicPartition("d", 0), 0, 0, 0, 0), out.get(0), 0);
-        return Page.of(List.of(copy)).copies("c").get(0).recipient;
+        return StoredCopies.roundTrip(out.get(0));
     }
 
-    private Optional<Recipient> sent(Recipient queued, Selection... allowed) {
+    private Optional<Recipient> sent(Recipient queued, ConstraintFacts... allowed) {
         sessions.add("c", "u", new StoredAdmission("u", AdmissionMethod.PASSWORD, "", List.of(), ""));
         sessions.grant("c", new Allowed(List.of(allowed)));
         return Optional.ofNullable(new CopyAuthorizer(sessions, table).authorize(queued, "t"));
@@ -91,9 +90,12 @@ class CopyAuthorizerTest {
         assertThat(exit.form())
                 .isEqualTo(new CopyForm("", List.of(), List.of(new CopyForm.NamedEvent(Event.EXIT, "north")), true));
         assertThat(exit.subscriptionIdentifiers()).containsExactly(1);
-        assertThat(sent(both, of(NORTH), Selection.PLAIN).orElseThrow().form().redacted())
+        assertThat(sent(both, of(NORTH), ConstraintFacts.PLAIN)
+                        .orElseThrow()
+                        .form()
+                        .redacted())
                 .isFalse();
-        assertThat(sent(both, Selection.PLAIN)).isEmpty();
+        assertThat(sent(both, ConstraintFacts.PLAIN)).isEmpty();
     }
 
     @Test
@@ -112,7 +114,7 @@ class CopyAuthorizerTest {
         // These bytes are a page with one copy, whose neighborhood-id is "north".
         byte[] page = HexFormat.of()
                 .parseHex("003b9aca12" + "0202640002" + "020a6e6f72746800" + "0000000000000000" + "02000000000000");
-        Recipient stored = Page.of("c", page).copies("c").get(0).recipient;
+        Recipient stored = StoredCopies.firstRecipient("c", page);
         table.put(NORTH);
         table.put(SOUTH);
 

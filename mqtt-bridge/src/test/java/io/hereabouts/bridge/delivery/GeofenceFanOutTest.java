@@ -8,8 +8,6 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
@@ -28,6 +26,8 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Arrays;
@@ -190,13 +190,13 @@ class GeofenceFanOutTest {
                 Quantifier.ANY,
                 List.of(GeometryCodec.readWkt(HostileGeometries.parallels(1_200))));
         Message atThePole = new Message("e", ScriptedLog.publication("1", 1, 0), 0, new Location(0, 90), null);
-        ExactTests tests = new ExactTests(
+        ConditionMatcher matcher = new ConditionMatcher(
                 table,
                 sessions,
                 new EdgeMetrics(EdgeId.of("e"), meters),
                 new CpuQuotas(() -> nanos += nanosPerTest, () -> 0));
 
-        tests.detect("costly", atThePole, () -> stage.covers(new Location(0, 90)));
+        matcher.detect("costly", atThePole, () -> stage.covers(new Location(0, 90)));
 
         assertThat(sessions.abortedClients()).containsExactly("costly");
         assertThat(meters.counter("hereabouts.edge.dropped", "reason", "too_costly", "qos", "1")

@@ -77,7 +77,7 @@ public final class ScriptedLog implements DeliveryLog {
         }
     }
 
-    ConsumerRecord<byte[], byte[]> append(TopicPartition log, byte[] key, byte[] value) {
+    public ConsumerRecord<byte[], byte[]> append(TopicPartition log, byte[] key, byte[] value) {
         long offset = ends.merge(log, 1L, Long::sum) - 1;
         ConsumerRecord<byte[], byte[]> record = record(log, offset, 0, key, value);
         records(log).put(offset, record);
@@ -94,7 +94,7 @@ public final class ScriptedLog implements DeliveryLog {
     }
 
     /** Completes only the reads and cuts that are waiting now. */
-    void answerWaiting() {
+    public void answerWaiting() {
         IntStream.range(0, reads.size()).forEach(i -> reads.remove().run());
     }
 

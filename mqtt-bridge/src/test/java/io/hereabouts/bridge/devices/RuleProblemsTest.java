@@ -2,7 +2,7 @@ package io.hereabouts.bridge.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

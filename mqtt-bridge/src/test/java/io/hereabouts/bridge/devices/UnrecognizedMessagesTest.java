@@ -3,8 +3,8 @@ package io.hereabouts.bridge.devices;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.runtime.settings.InvalidDocumentException;

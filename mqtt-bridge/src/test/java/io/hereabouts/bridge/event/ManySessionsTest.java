@@ -3,8 +3,6 @@ package io.hereabouts.bridge.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Detection;
@@ -16,6 +14,8 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import io.hereabouts.testkit.oracle.EventOracle;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
 import io.hereabouts.bridge.connection.RateQuotas;
-import io.hereabouts.edgeapi.security.RateLimit;
+import io.hereabouts.security.RateLimit;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -1,13 +1,13 @@
 package io.hereabouts.bridge.listener;
 
+import io.hereabouts.bridge.connection.ClientTransport;
 import io.hereabouts.bridge.connection.PublishIntake;
 import io.hereabouts.bridge.connection.SubscribeIntake;
-import io.hereabouts.bridge.connection.Transport;
-import io.hereabouts.bridge.delivery.Acknowledgement;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Outbound;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.ScriptedLog;
+import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
 import io.hereabouts.bridge.packet.SubscribePacket;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Both ends of one connection to a {@link ScriptedEdge}: the client's socket, and the part of the edge that receives
  * the client's packets. The connection's event loop runs only when the test acts on this connection or looks at it.
  */
-final class ScriptedConnection implements Transport.Listener, PublishIntake, SubscribeIntake {
+final class ScriptedConnection implements ClientTransport.Listener, PublishIntake, SubscribeIntake {
 
     static final CompletableFuture<Void> STORED = CompletableFuture.completedFuture(null);
 
@@ -85,7 +85,7 @@ final class ScriptedConnection implements Transport.Listener, PublishIntake, Sub
         return this;
     }
 
-    Transport transport() {
+    ClientTransport transport() {
         return socket.pipeline().get(ConnectionHandler.class);
     }
 
@@ -115,7 +115,7 @@ final class ScriptedConnection implements Transport.Listener, PublishIntake, Sub
         return packets().stream().map(WrittenPackets::describe).toList();
     }
 
-    void connectedIfOwn(ConnectPacket packet, Transport transport) {
+    void connectedIfOwn(ConnectPacket packet, ClientTransport transport) {
         if (transport.equals(transport())) {
             connect = packet;
             events.add("CONNECT");

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.bridge.neighborhood.Membership;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

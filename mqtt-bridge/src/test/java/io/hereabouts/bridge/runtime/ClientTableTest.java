@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.hereabouts.bridge.location.ClientLocations;
-import io.hereabouts.edgeapi.security.Selection;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,8 @@ class ClientTableTest {
         assertDenied("of a user");
         assertDenied("without a user");
         assertThat(table.of("granted").grants().mayInspect(NEIGHBORHOOD)).isTrue();
-        assertThat(table.of("granted").grants().mayRead("t", Selection.PLAIN)).isTrue();
+        assertThat(table.of("granted").grants().mayRead("t", ConstraintFacts.PLAIN))
+                .isTrue();
     }
 
     @Test
@@ -59,7 +60,7 @@ class ClientTableTest {
         assertThat(table.of(client).grants().mayInspect(NEIGHBORHOOD))
                 .as(client)
                 .isFalse();
-        assertThat(table.of(client).grants().mayRead("t", Selection.PLAIN))
+        assertThat(table.of(client).grants().mayRead("t", ConstraintFacts.PLAIN))
                 .as(client)
                 .isFalse();
     }

@@ -3,8 +3,8 @@ package io.hereabouts.bridge.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.CapturedLog;
-import io.hereabouts.edgeapi.admin.EdgeSummary.Refusal;
-import io.hereabouts.edgeapi.security.Audit;
+import io.hereabouts.edgeapi.EdgeSummary.Refusal;
+import io.hereabouts.security.Audit;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
-import io.hereabouts.edgeapi.security.Selection;
-import io.hereabouts.edgeapi.subscription.Constraint;
-import io.hereabouts.edgeapi.subscription.Subscription;
-import io.hereabouts.edgeapi.subscription.SubscriptionCodec;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.subscription.Constraint;
+import io.hereabouts.schemas.subscription.Subscription;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ class ReferenceFollowingTest {
         }
 
         @Override
-        public boolean mayRead(String topic, Selection selection) {
+        public boolean mayRead(String topic, ConstraintFacts selection) {
             return true;
         }
     }

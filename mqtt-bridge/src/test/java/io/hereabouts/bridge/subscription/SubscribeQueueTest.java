@@ -4,8 +4,8 @@ import static io.hereabouts.bridge.subscription.SampleSubscriptions.plain;
 import static io.hereabouts.bridge.subscription.SampleSubscriptions.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,8 +43,8 @@ class SubscribeQueueTest {
     private static List<Integer> batchSizes(Stream<Subscription> packets) {
         Deque<SubscribeQueue.Request> batches = new ArrayDeque<>();
         var queue = new SubscribeQueue(batches::add);
-        List<List<Verdict>> expected = new ArrayList<>();
-        List<List<Verdict>> answered = new ArrayList<>();
+        List<List<SubscribeResult>> expected = new ArrayList<>();
+        List<List<SubscribeResult>> answered = new ArrayList<>();
         packets.forEach(each -> {
             expected.add(List.of(verdictOn(each)));
             queue.add(new SubscribeQueue.Request(List.of(each), answered::add));
@@ -62,7 +62,7 @@ class SubscribeQueueTest {
         return sizes;
     }
 
-    private static Verdict verdictOn(Subscription subscription) {
-        return new Verdict(ReasonCode.SUCCESS, subscription.key().toString());
+    private static SubscribeResult verdictOn(Subscription subscription) {
+        return new SubscribeResult(ReasonCode.SUCCESS, subscription.key().toString());
     }
 }

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.subscription;
 
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 
 /** Gives tests in other packages access to the steps of a SUBSCRIBE. */
 public final class Subscribing {

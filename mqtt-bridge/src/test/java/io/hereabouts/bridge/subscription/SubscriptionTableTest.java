@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.SharedBudget;
-import io.hereabouts.edgeapi.subscription.Subscription;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.edgeapi.subscription.Subscription;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -59,7 +59,7 @@ public final class ChaosCommand extends Benchmark {
     @Option(
             names = "--moves",
             description = "instead of --minutes and --faults: so many moves, and a kill of an edge for each "
-                    + Schedule.MOVES_PER_KILL)
+                    + FaultSchedule.MOVES_PER_KILL)
     @Range(min = 0, max = 1_000_000)
     private int moves;
 
@@ -81,9 +81,9 @@ public final class ChaosCommand extends Benchmark {
 
     @Override
     protected Map<String, String> parameters() {
-        if (moves % Schedule.MOVES_PER_KILL != 0) {
+        if (moves % FaultSchedule.MOVES_PER_KILL != 0) {
             throw new IllegalArgumentException(
-                    "--moves is " + moves + ", expected a multiple of " + Schedule.MOVES_PER_KILL);
+                    "--moves is " + moves + ", expected a multiple of " + FaultSchedule.MOVES_PER_KILL);
         }
         if (brokers != 1 && brokers != CLUSTER_SIZE) {
             throw new IllegalArgumentException("--brokers is " + brokers + ", expected 1 or " + CLUSTER_SIZE);
@@ -126,9 +126,9 @@ public final class ChaosCommand extends Benchmark {
             Soak.run(Duration.ofMinutes(minutes()), seed, rate, brokers, progress, result);
             return;
         }
-        List<Step> schedule = moves > 0
-                ? Schedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
-                : Schedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
+        List<ScheduledFault> schedule = moves > 0
+                ? FaultSchedule.ofMoves(seed, moves, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE)
+                : FaultSchedule.of(seed, faults(), ChaosStack.EDGES, ChaosStack.ROUTERS, 60 * minutes);
         ChaosStack.Layout layout = new ChaosStack.Layout(
                 brokers, faults().contains(Fault.POSTGIS), faults().stream().anyMatch(Fault::stepsClock));
         ChaosTest.run(schedule, seed, rate, devices, layout, progress, result);

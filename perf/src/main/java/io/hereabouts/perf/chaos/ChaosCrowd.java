@@ -199,7 +199,7 @@ final class ChaosCrowd implements AutoCloseable {
         Device(int number) {
             this.id = "crowd-" + number;
             this.edge = number % edges.size();
-            this.client = Roaming.reconnecting(edges.get(edge), id, this::received, () -> {})
+            this.client = RoamingClients.reconnecting(edges.get(edge), id, this::received, () -> {})
                     .configure(mqtt -> mqtt.willPublish(Presence.state(id, Presence.OFFLINE))
                             .addConnectedListener(context -> connected(((Mqtt5ClientConnectedContext) context)
                                     .getConnAck()
@@ -213,7 +213,7 @@ final class ChaosCrowd implements AutoCloseable {
         }
 
         CompletableFuture<?> connectAndSubscribe() {
-            return client.async().connect(Roaming.PERSISTENT_SESSION).thenCompose(connack -> client.async()
+            return client.async().connect(RoamingClients.PERSISTENT_SESSION).thenCompose(connack -> client.async()
                     .subscribe(MqttPackets.subscription(topic(), MqttQos.EXACTLY_ONCE)));
         }
 

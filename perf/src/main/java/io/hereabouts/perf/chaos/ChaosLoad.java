@@ -43,12 +43,12 @@ import java.util.stream.Stream;
  */
 final class ChaosLoad implements AutoCloseable {
 
-    /** The number of clients on each edge, including the publishers and one client of the {@link Fleet}. */
+    /** The number of clients on each edge, including the publishers and one client of the {@link FleetCheck}. */
     static final int CLIENTS_PER_EDGE = 20;
 
     private static final int QOS = 3;
     private static final int PUBLISHERS = QOS * ChaosStack.EDGES;
-    private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS - Fleet.CLIENTS;
+    private static final int CLIENTS = CLIENTS_PER_EDGE * ChaosStack.EDGES - PUBLISHERS - FleetCheck.CLIENTS;
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
 
     /** The distance between neighboring subscribers, about 1 km. The subscribers are located along the equator. */
@@ -101,7 +101,7 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     /** Connects all subscribers and publishers through {@code roaming}, and creates the subscriptions. */
-    static ChaosLoad open(SeededCity city, long seed, Roaming roaming)
+    static ChaosLoad open(SeededCity city, long seed, RoamingClients roaming)
             throws MeasurementException, InterruptedException {
         CityClients who = new CityClients(city, CLIENTS, c -> c / ChaosStack.EDGES % QOS, CityClients.Weight.FULL);
         Map<Subscribed, String> subscriptions = new LinkedHashMap<>(who.subscriptions(ChaosLoad::parsed));

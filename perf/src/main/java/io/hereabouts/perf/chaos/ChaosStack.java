@@ -3,7 +3,7 @@ package io.hereabouts.perf.chaos;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.perf.chaos.Step.Part;
+import io.hereabouts.perf.chaos.ScheduledFault.Part;
 import io.hereabouts.perf.harness.BenchmarkUser;
 import io.hereabouts.perf.harness.KafkaCluster;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -152,11 +152,11 @@ final class ChaosStack implements AutoCloseable {
             settings.put("world.postgis.password", "");
         }
         fill(city);
-        wiring().applyRules(Fleet.devices(city));
+        wiring().applyRules(FleetCheck.devices(city));
         progress.line("starting a resolver, " + ROUTERS + " routers and " + EDGES + " edges");
-        part(Step.Kind.RESOLVER, 0, settings);
+        part(ScheduledFault.Kind.RESOLVER, 0, settings);
         for (int r = 0; r < ROUTERS; r++) {
-            part(Step.Kind.ROUTER, r, settings);
+            part(ScheduledFault.Kind.ROUTER, r, settings);
         }
         Path securityFile = BenchmarkUser.writeSecurityFile(directory, ROLE);
         for (int e = 0; e < EDGES; e++) {
@@ -165,19 +165,19 @@ final class ChaosStack implements AutoCloseable {
             own.put("mqtt.port", String.valueOf(port));
             own.put("edge.id", "edge-" + e);
             own.put("security.file", securityFile.toString());
-            part(Step.Kind.EDGE, e, own);
+            part(ScheduledFault.Kind.EDGE, e, own);
             addresses.add(new MqttAddress(LOOPBACK, port));
         }
     }
 
     /** Adds a tracker and a console, and returns a client of the console's HTTP API. */
     Http startTrackerAndConsole() throws MeasurementException, InterruptedException {
-        part(Step.Kind.TRACKER, 0, settings);
+        part(ScheduledFault.Kind.TRACKER, 0, settings);
         int port = Ports.free();
         Map<String, String> own = new HashMap<>(settings);
         own.put("console.port", String.valueOf(port));
         own.put("console.edge", "mqtt://" + LOOPBACK + ":" + addresses.get(0).port());
-        part(Step.Kind.CONSOLE, 0, own);
+        part(ScheduledFault.Kind.CONSOLE, 0, own);
         return new Http(port);
     }
 
@@ -194,7 +194,7 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private void part(Step.Kind kind, int index, Map<String, String> settings)
+    private void part(ScheduledFault.Kind kind, int index, Map<String, String> settings)
             throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
@@ -233,7 +233,7 @@ final class ChaosStack implements AutoCloseable {
 
     /** Returns the most recently started process of this part. That process may have ended. */
     ChildProcess process(Part part) {
-        return part.kind() == Step.Kind.KAFKA
+        return part.kind() == ScheduledFault.Kind.KAFKA
                 ? kafka.brokers().get(part.index())
                 : Objects.requireNonNull(processes.get(part), () -> "no " + part);
     }
@@ -252,7 +252,7 @@ final class ChaosStack implements AutoCloseable {
     /** Returns the processes of Hereabouts, with the edges last. */
     List<Part> parts() {
         return processes.keySet().stream()
-                .sorted(Comparator.comparing(part -> part.kind() == Step.Kind.EDGE))
+                .sorted(Comparator.comparing(part -> part.kind() == ScheduledFault.Kind.EDGE))
                 .toList();
     }
 
@@ -281,7 +281,7 @@ final class ChaosStack implements AutoCloseable {
     /** Returns the edge processes that are alive. */
     List<ChildProcess> edges() {
         return processes.entrySet().stream()
-                .filter(e -> e.getKey().kind() == Step.Kind.EDGE)
+                .filter(e -> e.getKey().kind() == ScheduledFault.Kind.EDGE)
                 .map(Map.Entry::getValue)
                 .filter(ChildProcess::isAlive)
                 .toList();

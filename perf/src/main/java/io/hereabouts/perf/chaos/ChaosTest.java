@@ -51,7 +51,7 @@ final class ChaosTest {
 
     private final Progress progress;
     private final ChaosStack stack;
-    private final Roaming roaming;
+    private final RoamingClients roaming;
     private final ChaosLoad load;
     private final Presence presence;
     private final int rate;
@@ -65,7 +65,7 @@ final class ChaosTest {
 
     private ChaosTest(
             ChaosStack stack,
-            Roaming roaming,
+            RoamingClients roaming,
             ChaosLoad load,
             Presence presence,
             int rate,
@@ -89,7 +89,7 @@ final class ChaosTest {
      * @throws MeasurementException if a process or a client cannot be started
      */
     static void run(
-            List<Step> schedule,
+            List<ScheduledFault> schedule,
             long seed,
             int rate,
             int devices,
@@ -100,9 +100,9 @@ final class ChaosTest {
         schedule.forEach(step -> progress.line(step.toString()));
         SeededCity city = SeededCity.generate(seed, CITY_SIZE);
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
-                Roaming roaming = new Roaming(stack.addresses(), seed);
+                RoamingClients roaming = new RoamingClients(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                Fleet fleet = new Fleet(city, seed, fix -> {});
+                FleetCheck fleet = new FleetCheck(city, seed, fix -> {});
                 ChaosCrowd crowd = new ChaosCrowd(stack.addresses(), seed);
                 Presence presence = new Presence(stack.addresses())) {
             if (layout.brokers() > 1) {
@@ -123,10 +123,10 @@ final class ChaosTest {
         result.invariant("warnings of topics check", 0, warnings.size());
     }
 
-    private void run(List<Step> schedule, Fleet fleet, ChaosCrowd crowd) throws InterruptedException {
+    private void run(List<ScheduledFault> schedule, FleetCheck fleet, ChaosCrowd crowd) throws InterruptedException {
         long begin = System.nanoTime();
         Duration eventTimeout = TIMEOUT;
-        for (Step step : schedule) {
+        for (ScheduledFault step : schedule) {
             // The fleet and the crowd expect every message, so they send nothing that a truncation could remove.
             fleet.pause(step.fault() == Fault.TRUNCATION);
             crowd.pause(step.fault() == Fault.TRUNCATION);
@@ -152,7 +152,7 @@ final class ChaosTest {
         report((System.nanoTime() - begin) / 1e9);
     }
 
-    private void run(Step step, long begin) throws MeasurementException, InterruptedException {
+    private void run(ScheduledFault step, long begin) throws MeasurementException, InterruptedException {
         FaultWindow window = load.nextWindow();
         double recovery;
         try (PublishLoop publishing = load.startPublishing(rate)) {
@@ -177,7 +177,7 @@ final class ChaosTest {
     /**
      * Injects the step's fault, waits for the recovery, and returns the seconds from the start of the fault until then.
      */
-    private double injectAndRecover(Step step, FaultWindow window, PublishLoop publishing)
+    private double injectAndRecover(ScheduledFault step, FaultWindow window, PublishLoop publishing)
             throws MeasurementException, InterruptedException {
         counters.scrape(stack.edges());
         progress.line(String.format(Locale.ROOT, "%2d  %s", step.number(), step.description()));
@@ -211,7 +211,8 @@ final class ChaosTest {
         return Math.max(ready, publishing.lastLate());
     }
 
-    private void close(Step step, FaultWindow window, double seconds, double recovery) throws InterruptedException {
+    private void close(ScheduledFault step, FaultWindow window, double seconds, double recovery)
+            throws InterruptedException {
         counters.scrape(stack.edges());
         Map<DropCounters.Drop, Long> counted = counters.sums();
         Map<DropCounters.Drop, Long> inWindow = new HashMap<>(counted);
@@ -236,7 +237,7 @@ final class ChaosTest {
         window.missed().stream().limit(LINES_SHOWN).forEach(line -> progress.line("    missing: " + line));
     }
 
-    private void violated(Step step, List<String> lines) {
+    private void violated(ScheduledFault step, List<String> lines) {
         lines.stream().limit(LINES_SHOWN).forEach(line -> progress.line("    VIOLATION: " + line));
         lines.forEach(line -> violations.add("step " + step.number() + ", " + step.description() + ": " + line));
     }
@@ -276,18 +277,18 @@ final class ChaosTest {
                 .invariant("guarantee violations", 0, violations.size());
     }
 
-    private void reportMoves(List<Roaming.Move> moves) {
+    private void reportMoves(List<RoamingClients.Move> moves) {
         moves.stream()
-                .collect(Collectors.groupingBy(Roaming.Move::fromKilledEdge, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(RoamingClients.Move::fromKilledEdge, TreeMap::new, Collectors.toList()))
                 .forEach((killed, these) -> result.figure(Measurement.each(
                         "move from a " + (killed ? "killed" : "living") + " edge, until CONNACK",
                         "ms",
                         these,
-                        Roaming.Move::millis)));
+                        RoamingClients.Move::millis)));
         result.invariant(
                 "moves with Session Present 1",
                 moves.size(),
-                moves.stream().filter(Roaming.Move::sessionPresent).count());
+                moves.stream().filter(RoamingClients.Move::sessionPresent).count());
     }
 
     private static Measurement copies(String of, long count) {

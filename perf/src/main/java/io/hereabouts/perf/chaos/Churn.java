@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>The number of clients and entities stays constant, but client ids, descriptors, geofences, shared subscription
  * groups and the ids in the world model are not reused. A process that keeps data about past ones therefore grows,
  * which reveals the leak. No message of the churn is delivered to the clients of a {@link ChaosLoad} or a
- * {@link Fleet}. Thread-safe.
+ * {@link FleetCheck}. Thread-safe.
  */
 final class Churn implements AutoCloseable {
 

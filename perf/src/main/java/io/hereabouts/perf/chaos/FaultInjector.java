@@ -15,7 +15,7 @@ final class FaultInjector {
     private static final int RUNNING_SECONDS = 3;
 
     private final ChaosStack stack;
-    private final Roaming roaming;
+    private final RoamingClients roaming;
     private final Presence presence;
     private final DropCounters counters;
 
@@ -24,7 +24,7 @@ final class FaultInjector {
      *
      * @param counters updated just before an edge is killed, because the edge's counts are lost with its process
      */
-    FaultInjector(ChaosStack stack, Roaming roaming, Presence presence, DropCounters counters) {
+    FaultInjector(ChaosStack stack, RoamingClients roaming, Presence presence, DropCounters counters) {
         this.stack = stack;
         this.roaming = roaming;
         this.presence = presence;
@@ -35,7 +35,7 @@ final class FaultInjector {
      * Injects the step's fault, waits for its duration, and ends it, for example by restarting the killed process.
      * After {@link Fault#BROKER}, the caller must restart the broker.
      */
-    void inject(Step step, FaultWindow window) throws MeasurementException, InterruptedException {
+    void inject(ScheduledFault step, FaultWindow window) throws MeasurementException, InterruptedException {
         ChildProcess process = stack.process(step.part());
         roaming.moveAtRandom(step.moves());
         presence.beforeFault();
@@ -80,7 +80,7 @@ final class FaultInjector {
     /** Pauses the routers before the kill, so that some of the lost publications have not been delivered. */
     private void truncate(int seconds, FaultWindow window) throws MeasurementException, InterruptedException {
         List<ChildProcess> routers = stack.parts().stream()
-                .filter(part -> part.kind() == Step.Kind.ROUTER)
+                .filter(part -> part.kind() == ScheduledFault.Kind.ROUTER)
                 .map(stack::process)
                 .toList();
         try {
@@ -118,12 +118,12 @@ final class FaultInjector {
     private void stepBack() throws MeasurementException, InterruptedException {
         long stepped = System.nanoTime();
         stack.clock().step(Duration.ofHours(-1));
-        for (Step.Part part : stack.parts()) {
+        for (ScheduledFault.Part part : stack.parts()) {
             stack.process(part).awaitExit(ChaosTest.TIMEOUT);
         }
         stack.kafka().brokers().forEach(ChildProcess::kill);
         stack.kafka().startAll();
-        for (Step.Part part : stack.parts()) {
+        for (ScheduledFault.Part part : stack.parts()) {
             stack.restart(part);
         }
         for (int edge = 0; edge < ChaosStack.EDGES; edge++) {
@@ -131,7 +131,7 @@ final class FaultInjector {
         }
     }
 
-    private void killEdge(Step step) throws MeasurementException, InterruptedException {
+    private void killEdge(ScheduledFault step) throws MeasurementException, InterruptedException {
         List<String> clients = roaming.clientsOf(step.part().index());
         counters.scrape(stack.edges());
         long killed = System.nanoTime();

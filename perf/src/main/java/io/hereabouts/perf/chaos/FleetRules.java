@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The part of a soak run that checks the tracker and the history, on the fixes of a {@link Fleet}.
+ * The part of a soak run that checks the tracker and the history, on the fixes of a {@link FleetCheck}.
  *
  * <p>A collection, an alarm and a history rule stay for the whole run, and their results must equal an oracle's. A
  * second collection and a second alarm get new names with each {@link #change}, which reveals a process that keeps data
@@ -76,9 +76,9 @@ final class FleetRules implements AutoCloseable {
     FleetRules(ChaosStack stack, SeededCity city) throws MeasurementException, InterruptedException {
         this.stack = stack;
         this.city = city;
-        this.oracle =
-                new EventOracle(new Polygons(Fleet.zone(city)), new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 20));
-        this.alarmLatitude = Fleet.zone(city).getEnvelopeInternal().getMaxY();
+        this.oracle = new EventOracle(
+                new Polygons(FleetCheck.zone(city)), new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 20));
+        this.alarmLatitude = FleetCheck.zone(city).getEnvelopeInternal().getMaxY();
         this.console = stack.startTrackerAndConsole();
         this.subscriber = BenchmarkUser.connect(stack.addresses().get(0), "dispatcher", this::receive);
     }
@@ -106,7 +106,7 @@ final class FleetRules implements AutoCloseable {
                 """
                         .formatted(city.centralZone(), alarmLatitude, versions);
         try {
-            stack.wiring().applyRules(Fleet.devices(city) + rules);
+            stack.wiring().applyRules(FleetCheck.devices(city) + rules);
         } catch (IllegalStateException e) {
             throw new MeasurementException("cannot change the rules", e);
         }
@@ -114,7 +114,7 @@ final class FleetRules implements AutoCloseable {
     }
 
     /** Notes a fix that is about to be published, and the events that it must cause. */
-    void expect(Fleet.Fix fix) {
+    void expect(FleetCheck.Fix fix) {
         String vehicle = fix.vehicle();
         fixes.add(new Fact(vehicle, FIX, fix.time()));
         oracle.expect(vehicle, fix.location(), fix.time().toEpochMilli())

@@ -92,8 +92,8 @@ final class Presence implements AutoCloseable {
             Consumer<Mqtt5Publish> listener = message -> (message.isRetain() ? retained : live)
                     .put(message.getTopic().toString(), MqttPackets.payload(message));
             MqttTestClient client = started.add(MqttClients.connect(
-                    Roaming.reconnecting(edges.get(edge), "observer-" + edge, listener, () -> {}),
-                    Roaming.PERSISTENT_SESSION));
+                    RoamingClients.reconnecting(edges.get(edge), "observer-" + edge, listener, () -> {}),
+                    RoamingClients.PERSISTENT_SESSION));
             MqttClients.subscribe(client, TOPIC_PREFIX + "#", 1);
             observers.add(new Observer(edge, client, live, retained));
         }
@@ -220,12 +220,12 @@ final class Presence implements AutoCloseable {
             } catch (IOException e) {
                 throw new MeasurementException("cannot start the proxy of " + id, e);
             }
-            this.client = started.add(
-                    Roaming.reconnecting(new MqttAddress(address.host(), proxy.port()), id, message -> {}, () -> {})
-                            .configure(mqtt -> mqtt.willPublish(state(id, OFFLINE))
-                                    .addConnectedListener(context -> connected())
-                                    .addDisconnectedListener(context -> disconnected()))
-                            .build());
+            this.client = started.add(RoamingClients.reconnecting(
+                            new MqttAddress(address.host(), proxy.port()), id, message -> {}, () -> {})
+                    .configure(mqtt -> mqtt.willPublish(state(id, OFFLINE))
+                            .addConnectedListener(context -> connected())
+                            .addDisconnectedListener(context -> disconnected()))
+                    .build());
         }
 
         private void connected() {

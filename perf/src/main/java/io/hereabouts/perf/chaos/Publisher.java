@@ -55,7 +55,8 @@ final class Publisher implements AutoCloseable {
         this.connectionsLost = connectionsLost;
     }
 
-    static Publisher connect(Roaming roaming, String name, int qos) throws MeasurementException, InterruptedException {
+    static Publisher connect(RoamingClients roaming, String name, int qos)
+            throws MeasurementException, InterruptedException {
         AtomicInteger connectionsLost = new AtomicInteger();
         MqttTestClient client = roaming.connect(name, m -> {}, connectionsLost::incrementAndGet);
         return new Publisher(name, qos, client, connectionsLost);

@@ -73,7 +73,7 @@ final class ResourceSamples {
             processes.forEach((process, samples) -> {
                 result.figure(new Measurement(process + ", " + resource.title(), resource.unit(), samples));
                 // The console's disk holds the history, which is meant to grow.
-                if (resource != Resource.DISK || !process.equals(Step.Kind.CONSOLE.toString())) {
+                if (resource != Resource.DISK || !process.equals(ScheduledFault.Kind.CONSOLE.toString())) {
                     result.limit(resource.growth(process, samples));
                 }
                 lines.add(new Graph.Line(process, minutes, samples));

@@ -73,7 +73,7 @@ final class Soak {
             List.of("-D" + CacheBounds.PROPERTY + "=32768", "-XX:SoftRefLRUPolicyMSPerMB=0");
 
     private final ChaosStack stack;
-    private final Roaming roaming;
+    private final RoamingClients roaming;
     private final ChaosLoad load;
     private final int rate;
     private final Churn churn;
@@ -83,7 +83,7 @@ final class Soak {
     private final List<String> violations = new ArrayList<>();
     private final List<Long> churnRounds = new ArrayList<>();
 
-    private Soak(ChaosStack stack, Roaming roaming, ChaosLoad load, int rate, Churn churn, Progress progress) {
+    private Soak(ChaosStack stack, RoamingClients roaming, ChaosLoad load, int rate, Churn churn, Progress progress) {
         this.stack = stack;
         this.roaming = roaming;
         this.load = load;
@@ -104,10 +104,10 @@ final class Soak {
         SeededCity city = SeededCity.generate(seed, ChaosTest.CITY_SIZE);
         var layout = new ChaosStack.Layout(brokers, false, false, BROKER_SETTINGS, SETTINGS, JVM_OPTIONS);
         try (ChaosStack stack = ChaosStack.start(city, layout, progress);
-                Roaming roaming = new Roaming(stack.addresses(), seed);
+                RoamingClients roaming = new RoamingClients(stack.addresses(), seed);
                 ChaosLoad load = ChaosLoad.open(city, seed, roaming);
                 FleetRules rules = new FleetRules(stack, city);
-                Fleet fleet = new Fleet(city, seed, rules::expect);
+                FleetCheck fleet = new FleetCheck(city, seed, rules::expect);
                 Churn churn = new Churn(stack, city, seed)) {
             rules.start();
             shortenRetention(stack.kafka().admin());
@@ -132,7 +132,7 @@ final class Soak {
         }
     }
 
-    private void run(Duration duration, Fleet fleet, FleetRules rules, Result.Builder result)
+    private void run(Duration duration, FleetCheck fleet, FleetRules rules, Result.Builder result)
             throws InterruptedException {
         progress.line("minute, then of each process: heap in MiB/threads/file handles/disk in MiB");
         long begin = System.nanoTime();

@@ -15,7 +15,8 @@ final class BaselineOptions implements Benchmark.Options {
             names = "--baseline",
             paramLabel = "URL",
             showDefaultValue = Visibility.NEVER,
-            description = "also compare with the running MQTT 5 broker at " + Broker.URL_SYNTAX + "; repeatable")
+            description =
+                    "also compare with the running MQTT 5 broker at " + MeasuredBroker.URL_SYNTAX + "; repeatable")
     private List<String> urls = new ArrayList<>();
 
     /**
@@ -24,10 +25,10 @@ final class BaselineOptions implements Benchmark.Options {
      * @throws MeasurementException if a broker is unreachable or refuses the login, or Mosquitto does not start
      */
     Baselines open() throws MeasurementException, InterruptedException {
-        List<Broker> named = named();
-        for (Broker broker : named) {
+        List<MeasuredBroker> named = named();
+        for (MeasuredBroker broker : named) {
             try {
-                broker.connect(RunId.random().prefix().replace('/', '-'), message -> {})
+                broker.connect(BenchmarkRunId.random().prefix().replace('/', '-'), message -> {})
                         .close();
             } catch (MeasurementException e) {
                 throw new MeasurementException("--baseline", e);
@@ -36,14 +37,14 @@ final class BaselineOptions implements Benchmark.Options {
         return new Baselines(Mosquitto.startWithPassword(), named);
     }
 
-    private List<Broker> named() {
-        List<Broker> brokers = new ArrayList<>();
+    private List<MeasuredBroker> named() {
+        List<MeasuredBroker> brokers = new ArrayList<>();
         for (String url : urls) {
             // The message gives the position of the URL and not its text, which may contain a password.
-            Broker broker = Broker.parse(url)
+            MeasuredBroker broker = MeasuredBroker.parse(url)
                     .orElseThrow(() -> new IllegalArgumentException("--baseline number " + (brokers.size() + 1)
-                            + " is not a URL of the form " + Broker.URL_SYNTAX));
-            if (brokers.stream().map(Broker::name).anyMatch(broker.name()::equals)) {
+                            + " is not a URL of the form " + MeasuredBroker.URL_SYNTAX));
+            if (brokers.stream().map(MeasuredBroker::name).anyMatch(broker.name()::equals)) {
                 throw new IllegalArgumentException("--baseline names " + broker.name() + " twice");
             }
             brokers.add(broker);
@@ -55,6 +56,6 @@ final class BaselineOptions implements Benchmark.Options {
     public Map<String, String> parameters() {
         return urls.isEmpty()
                 ? Map.of()
-                : Map.of("baseline", named().stream().map(Broker::name).collect(Collectors.joining(",")));
+                : Map.of("baseline", named().stream().map(MeasuredBroker::name).collect(Collectors.joining(",")));
     }
 }

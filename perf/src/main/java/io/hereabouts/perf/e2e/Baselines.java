@@ -8,10 +8,10 @@ import java.util.stream.Stream;
  * brokers that the user has named. A named broker may be another Hereabouts, so every baseline gets the same warm-up as
  * the stack.
  */
-record Baselines(Mosquitto mosquitto, List<Broker> named) implements AutoCloseable {
+record Baselines(Mosquitto mosquitto, List<MeasuredBroker> named) implements AutoCloseable {
 
     /** Returns Mosquitto, followed by the named brokers. */
-    List<Broker> all() {
+    List<MeasuredBroker> all() {
         return Stream.concat(Stream.of(mosquitto.broker()), named.stream()).toList();
     }
 

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One MQTT 5 connection of {@link Devices}, for QoS 1. Unlike a {@link LoadClient}, it can use TLS and never blocks. A
- * refusal closes the connection, and the end of the connection fails all futures that are not complete. Use it only
+ * One MQTT 5 connection of {@link DeviceLoad}, for QoS 1. Unlike a {@link LoadClient}, it can use TLS and never blocks.
+ * A refusal closes the connection, and the end of the connection fails all futures that are not complete. Use it only
  * on its channel's event loop.
  */
 final class DeviceConnection extends SimpleChannelInboundHandler<MqttMessage> {

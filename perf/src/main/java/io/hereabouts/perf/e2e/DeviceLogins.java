@@ -1,13 +1,13 @@
 package io.hereabouts.perf.e2e;
 
-import io.hereabouts.edgeapi.security.PasswordHash;
+import io.hereabouts.security.PasswordHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The users of {@link Devices}: one for each device, and an operator. Each user has a different password. */
+/** The users of {@link DeviceLoad}: one for each device, and an operator. Each user has a different password. */
 final class DeviceLogins {
     static final String OPERATOR = "operator";
 

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * The delivery accounting of the messages to or from {@link Devices}. The messages of each device are numbered, so two
- * counters for each device detect every loss, duplicate and change of order. The testkit's guarantees store each
+ * The delivery accounting of the messages to or from {@link DeviceLoad}. The messages of each device are numbered, so
+ * two counters for each device detect every loss, duplicate and change of order. The testkit's guarantees store each
  * message, which is too expensive for millions. Thread-safe.
  */
 final class DeviceMessages {

@@ -63,7 +63,7 @@ final class DevicesBenchmark extends Benchmark {
     private int publishers = 100;
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final RunId run = RunId.random();
+    private final BenchmarkRunId run = BenchmarkRunId.random();
 
     @Override
     protected Map<String, String> parameters() {
@@ -155,7 +155,7 @@ final class DevicesBenchmark extends Benchmark {
         }
     }
 
-    private static void publishFixes(Broker edge) throws MeasurementException, InterruptedException {
+    private static void publishFixes(MeasuredBroker edge) throws MeasurementException, InterruptedException {
         String fix = "{\"lat\": 49.4, \"lon\": 8.6, \"speed\": 12.5, \"acc\": 8, \"time\": \"" + Instant.now() + "\"}";
         try (MqttTestClient gateway = edge.connect("gateway", message -> {})) {
             for (String kind : KINDS) {

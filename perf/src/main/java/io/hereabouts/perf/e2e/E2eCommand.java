@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
             SessionsBenchmark.class,
             RestartBenchmark.class,
             OverloadBenchmark.class,
-            BerlinBenchmark.class
+            BerlinMqttBenchmark.class
         },
         footer = "hereabouts perf e2e publish")
 public final class E2eCommand {}

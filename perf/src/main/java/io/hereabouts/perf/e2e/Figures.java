@@ -2,8 +2,8 @@ package io.hereabouts.perf.e2e;
 
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.Progress;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.ResultFormat;
 import java.util.List;
 
 /**
@@ -22,7 +22,7 @@ record Figures(Result.Builder result, Progress progress) {
 
     Measurement add(Measurement figure) {
         result.figure(figure);
-        progress.line("  " + figure.of() + ": " + Report.number(figure.median()) + " " + figure.unit());
+        progress.line("  " + figure.of() + ": " + ResultFormat.number(figure.median()) + " " + figure.unit());
         return figure;
     }
 

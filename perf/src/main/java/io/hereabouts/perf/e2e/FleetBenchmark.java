@@ -23,8 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The command {@code perf e2e fleet}, which runs the same {@link Devices} against Mosquitto and against clusters. The
- * brokers run one after the other, because the connections to all of them would need too many file descriptors.
+ * The command {@code perf e2e fleet}, which runs the same {@link DeviceLoad} against Mosquitto and against clusters.
+ * The brokers run one after the other, because the connections to all of them would need too many file descriptors.
  */
 @Command(
         name = "fleet",
@@ -117,8 +117,8 @@ final class FleetBenchmark extends Benchmark {
     private Outcome measureBroker(String name, FleetStack stack, Figures figures)
             throws MeasurementException, InterruptedException {
         Random random = new Random(seed);
-        List<Integer> sleeping = Devices.shuffled(connected, connected + offline, random);
-        try (Devices devices = new Devices(stack, connected + offline, options.window, progress)) {
+        List<Integer> sleeping = DeviceLoad.shuffled(connected, connected + offline, random);
+        try (DeviceLoad devices = new DeviceLoad(stack, connected + offline, options.window, progress)) {
             devices.connectBackend();
             devices.stayConnected(connected);
             figures.add(name + ": new sessions", "/s", devices.createSessions(sleeping));
@@ -145,7 +145,7 @@ final class FleetBenchmark extends Benchmark {
         }
     }
 
-    private static Sample round(FleetStack stack, Devices devices, List<Integer> waking)
+    private static Sample round(FleetStack stack, DeviceLoad devices, List<Integer> waking)
             throws MeasurementException, InterruptedException {
         double anonymous = devices.logIn(waking, /* withPassword= */ false);
         double logins = devices.logIn(waking, /* withPassword= */ true);
@@ -171,7 +171,7 @@ final class FleetBenchmark extends Benchmark {
      * Raises the rate of the connected devices in steps of a quarter, until p99 is too high twice in a row. The second
      * attempt keeps the JIT compiler or a single pause from ending the search.
      */
-    private Measurement highestRate(String name, Devices devices, Random random, Figures figures)
+    private Measurement highestRate(String name, DeviceLoad devices, Random random, Figures figures)
             throws MeasurementException, InterruptedException {
         int highest = 0;
         int failures = 0;

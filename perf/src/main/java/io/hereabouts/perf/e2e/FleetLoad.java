@@ -75,7 +75,7 @@ final class FleetLoad implements AutoCloseable {
     private final Fleet fleet;
     private final LoadClients clients;
     private final List<LoadClient> publishers = new ArrayList<>();
-    private final List<PacketWriter> writers = new ArrayList<>();
+    private final List<LoadPacketWriter> writers = new ArrayList<>();
 
     /** For each publisher, the numbers of the fixes that still wait for their PUBACK, oldest first. */
     private final List<Queue<Long>> unacknowledged = queues(PUBLISHERS);
@@ -100,7 +100,7 @@ final class FleetLoad implements AutoCloseable {
      * @param name the first level of the topic names and entity ids, as in {@code name/7}
      * @param window the maximum number of fixes in flight, counted from the oldest incomplete fix
      */
-    FleetLoad(Broker edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
+    FleetLoad(MeasuredBroker edge, String name, Mode mode, Fleet fleet, int window) throws IOException {
         this.name = name;
         this.alarmEvents = TrackerTopics.EVENTS + name + "-alarm/";
         this.mode = mode;
@@ -120,7 +120,7 @@ final class FleetLoad implements AutoCloseable {
     void connect() throws IOException, InterruptedException {
         for (int number = 0; number < PUBLISHERS; number++) {
             publishers.add(clients.connect(name + "-publisher-" + number, 0, new Listener(number)));
-            writers.add(new PacketWriter(WRITE_BYTES));
+            writers.add(new LoadPacketWriter(WRITE_BYTES));
         }
         LoadClient subscriber = clients.connect(name + "-subscriber", 0, new Listener(-1));
         switch (mode) {
@@ -192,9 +192,9 @@ final class FleetLoad implements AutoCloseable {
         unacknowledged.get(publisher).add(sent);
         String id = name + "/" + vehicle;
         String location = fleet.waypoint(vehicle, fixOfVehicle).location().toString();
-        byte[] properties = PacketWriter.userProperties(NAMES.entity(), id, NAMES.location(), location);
+        byte[] properties = LoadPacketWriter.userProperties(NAMES.entity(), id, NAMES.location(), location);
         byte[] payload = mode == Mode.TELEMETRY ? TELEMETRY.get((int) ((99 + vehicle + fixOfVehicle) % 100)) : PAYLOAD;
-        publishers.get(publisher).publish(writers.get(publisher), 1, PacketWriter.string(id), properties, payload);
+        publishers.get(publisher).publish(writers.get(publisher), 1, LoadPacketWriter.string(id), properties, payload);
     }
 
     private int slot(long fix) {
@@ -209,7 +209,7 @@ final class FleetLoad implements AutoCloseable {
     }
 
     private void await(BooleanSupplier condition) throws IOException, InterruptedException {
-        for (PacketWriter writer : writers) {
+        for (LoadPacketWriter writer : writers) {
             writer.flush();
         }
         long end = System.nanoTime() + TIMEOUT.toNanos();

@@ -8,7 +8,7 @@ import java.util.Map;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
-/** The options of the benchmarks that run {@link Devices} against a {@link FleetStack}. */
+/** The options of the benchmarks that run {@link DeviceLoad} against a {@link FleetStack}. */
 final class FleetOptions implements Benchmark.Options {
     @Option(names = "--window", description = "devices that connect at the same time")
     @Range(max = FleetStack.MAX_WINDOW)

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes that {@link Devices} connect to: a cluster behind HAProxy, Mosquitto behind HAProxy, or the single JVM
- * of {@code up}. Call one of the three start methods once. Closing the stack kills its processes and deletes their
+ * The processes that {@link DeviceLoad} connect to: a cluster behind HAProxy, Mosquitto behind HAProxy, or the single
+ * JVM of {@code up}. Call one of the three start methods once. Closing the stack kills its processes and deletes their
  * data, but keeps their logs. Only one thread may start and kill processes.
  */
 final class FleetStack implements AutoCloseable {

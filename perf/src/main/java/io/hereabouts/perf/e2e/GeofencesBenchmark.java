@@ -39,7 +39,7 @@ final class GeofencesBenchmark extends Benchmark {
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        RunId run = RunId.random();
+        BenchmarkRunId run = BenchmarkRunId.random();
         try (StackFixture fixture = StackFixture.open(stack, progress);
                 TinyWorld world = TinyWorld.add(fixture, run.prefix(), ENTITIES);
                 Load fenced = Load.open(fixture.edge(), byGeofences(run, world), TinyWorld::location);
@@ -52,7 +52,7 @@ final class GeofencesBenchmark extends Benchmark {
         }
     }
 
-    private Load.Plan byGeofences(RunId run, TinyWorld world) {
+    private Load.Plan byGeofences(BenchmarkRunId run, TinyWorld world) {
         String prefix = run.prefix() + "/geofences";
         List<Load.Subscriber> all = IntStream.range(0, subscribers)
                 .mapToObj(number -> new Load.Subscriber(

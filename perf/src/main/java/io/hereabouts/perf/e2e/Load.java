@@ -50,7 +50,7 @@ final class Load implements AutoCloseable {
     /**
      * The description of a load: its entities, publishers and subscribers.
      *
-     * @param run the {@link RunId} value that marks each payload
+     * @param run the {@link BenchmarkRunId} value that marks each payload
      * @param topicPrefix the first levels of all topic names; no other load may use it
      * @param entities the entity ids; the entity with index 7 has the topic name {@code <topicPrefix>/7}
      * @param spatial true if the messages have the user property {@code entity}
@@ -81,7 +81,7 @@ final class Load implements AutoCloseable {
          *     ones
          */
         static Plan ofAll(
-                RunId run,
+                BenchmarkRunId run,
                 String topic,
                 TinyWorld world,
                 boolean spatial,
@@ -110,7 +110,7 @@ final class Load implements AutoCloseable {
          * @param publishers the number of publishing connections; at most one for each entity is used
          */
         static Plan toOne(int entities, int publishers, int qos, int payload) {
-            RunId run = RunId.random();
+            BenchmarkRunId run = BenchmarkRunId.random();
             List<Subscription> subscriptions = List.of(new Subscription(List.of(), run.prefix() + "/#"));
             return new Plan(
                     run.value(),
@@ -160,7 +160,7 @@ final class Load implements AutoCloseable {
     private final Plan plan;
     private final LoadClients clients;
     private final List<Template> templates = new ArrayList<>();
-    private final PacketWriter writer = new PacketWriter(WRITE_BYTES);
+    private final LoadPacketWriter writer = new LoadPacketWriter(WRITE_BYTES);
 
     /**
      * Counts unexpected messages: those from other publishers, those that arrived after their round, and those that
@@ -180,7 +180,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Connects the plan's clients and creates their subscriptions. The messages of this load have no location. */
-    static Load open(Broker broker, Plan plan) throws MeasurementException, InterruptedException {
+    static Load open(MeasuredBroker broker, Plan plan) throws MeasurementException, InterruptedException {
         return open(broker, plan, entity -> null);
     }
 
@@ -189,7 +189,7 @@ final class Load implements AutoCloseable {
      *
      * @param places maps the index of an entity to the location of its messages, or to null for no location
      */
-    static Load open(Broker broker, Plan plan, IntFunction<@Nullable Location> places)
+    static Load open(MeasuredBroker broker, Plan plan, IntFunction<@Nullable Location> places)
             throws MeasurementException, InterruptedException {
         try {
             Load load = new Load(plan, LoadClients.of(broker));
@@ -224,8 +224,8 @@ final class Load implements AutoCloseable {
             }
             templates.add(new Template(
                     publishers.get(number % publishers.size()),
-                    PacketWriter.string(plan.topicPrefix() + "/" + number),
-                    PacketWriter.userProperties(properties.toArray(String[]::new)),
+                    LoadPacketWriter.string(plan.topicPrefix() + "/" + number),
+                    LoadPacketWriter.userProperties(properties.toArray(String[]::new)),
                     plan.copies(number)));
         }
     }
@@ -377,10 +377,10 @@ final class Load implements AutoCloseable {
     private Round publishInTurn(Round round, Duration duration, LongUnaryOperator due)
             throws MeasurementException, InterruptedException {
         try {
-            List<PacketWriter> writers = new ArrayList<>();
+            List<LoadPacketWriter> writers = new ArrayList<>();
             for (Template template : templates.subList(0, plan.publishers())) {
                 template.publisher().limitSendBuffer(BATCH_BYTES);
-                writers.add(new PacketWriter(BATCH_BYTES + 2 * plan.payload()));
+                writers.add(new LoadPacketWriter(BATCH_BYTES + 2 * plan.payload()));
             }
             BitSet touched = new BitSet();
             long end = System.nanoTime() + duration.toNanos();
@@ -404,7 +404,7 @@ final class Load implements AutoCloseable {
                 clients.check();
                 TimeUnit.MILLISECONDS.sleep(1);
             }
-            for (PacketWriter each : writers) {
+            for (LoadPacketWriter each : writers) {
                 each.flush();
             }
             return end(round);
@@ -455,7 +455,8 @@ final class Load implements AutoCloseable {
         publish(writer, round, template, sequence, due);
     }
 
-    private void publish(PacketWriter to, Round round, Template template, int sequence, long due) throws IOException {
+    private void publish(LoadPacketWriter to, Round round, Template template, int sequence, long due)
+            throws IOException {
         byte[] payload = new PayloadHeader(plan.run(), round.number(), sequence, due).payload(plan.payload());
         round.published(template.copies());
         template.publisher().publish(to, plan.qos(), template.topic(), template.properties(), payload);

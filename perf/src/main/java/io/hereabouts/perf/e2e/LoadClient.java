@@ -50,7 +50,7 @@ final class LoadClient {
     }
 
     private final SocketChannel channel;
-    private final Broker.@Nullable Login login;
+    private final MeasuredBroker.@Nullable Login login;
     private final Listener listener;
     private final CompletableFuture<Integer> connack = new CompletableFuture<>();
     private final Map<Integer, CompletableFuture<Integer>> subacks = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ final class LoadClient {
      * @param channel a connected, non-blocking channel to the broker
      * @param login the credentials, or null for an anonymous client
      */
-    LoadClient(SocketChannel channel, Broker.@Nullable Login login, Listener listener) {
+    LoadClient(SocketChannel channel, MeasuredBroker.@Nullable Login login, Listener listener) {
         this.channel = channel;
         this.login = login;
         this.listener = listener;
@@ -73,7 +73,7 @@ final class LoadClient {
 
     /** Connects with Clean Start and this Session Expiry Interval, and waits for the CONNACK. */
     void connect(String id, int expirySeconds) throws IOException, InterruptedException {
-        new PacketWriter(SMALL_PACKET_BYTES)
+        new LoadPacketWriter(SMALL_PACKET_BYTES)
                 .connect(channel, id, expirySeconds, login)
                 .flush();
         await("CONNECT of " + id, connack);
@@ -90,8 +90,8 @@ final class LoadClient {
         CompletableFuture<Integer> suback = new CompletableFuture<>();
         packetId = packetId % MAX_PACKET_ID + 1;
         subacks.put(packetId, suback);
-        new PacketWriter(SMALL_PACKET_BYTES)
-                .subscribe(channel, packetId, topicFilter, qos, PacketWriter.userProperties(userProperties))
+        new LoadPacketWriter(SMALL_PACKET_BYTES)
+                .subscribe(channel, packetId, topicFilter, qos, LoadPacketWriter.userProperties(userProperties))
                 .flush();
         return suback;
     }
@@ -107,10 +107,10 @@ final class LoadClient {
     }
 
     /**
-     * Appends a PUBLISH to the writer's buffer, with the arguments encoded as for {@link PacketWriter#publish}. QoS 0
-     * has no PUBACK, so the listener is told at once that the publication was accepted.
+     * Appends a PUBLISH to the writer's buffer, with the arguments encoded as for {@link LoadPacketWriter#publish}. QoS
+     * 0 has no PUBACK, so the listener is told at once that the publication was accepted.
      */
-    void publish(PacketWriter writer, int qos, byte[] topic, byte[] properties, byte[] payload) throws IOException {
+    void publish(LoadPacketWriter writer, int qos, byte[] topic, byte[] properties, byte[] payload) throws IOException {
         if (qos == 0) {
             listener.answered(true);
         } else {
@@ -123,7 +123,7 @@ final class LoadClient {
     /** Sends a DISCONNECT that ends the session, and closes the connection. */
     void disconnect() {
         try (channel) {
-            new PacketWriter(SMALL_PACKET_BYTES).disconnect(channel).flush();
+            new LoadPacketWriter(SMALL_PACKET_BYTES).disconnect(channel).flush();
         } catch (IOException e) {
             // The connection has already ended, and the session will expire by itself.
         }
@@ -136,7 +136,7 @@ final class LoadClient {
      * @param acknowledgements receives the PUBACKs to send; the caller must flush it
      * @throws IOException if the connection has ended
      */
-    void read(ByteBuffer in, PacketWriter acknowledgements) throws IOException {
+    void read(ByteBuffer in, LoadPacketWriter acknowledgements) throws IOException {
         if (channel.read(in.clear().put(partialPacket)) < 0) {
             throw new IOException("the broker closed the connection");
         }
@@ -155,7 +155,8 @@ final class LoadClient {
         in.get(partialPacket);
     }
 
-    private void handle(int firstByte, ByteBuffer packet, long now, PacketWriter acknowledgements) throws IOException {
+    private void handle(int firstByte, ByteBuffer packet, long now, LoadPacketWriter acknowledgements)
+            throws IOException {
         switch (firstByte >> 4) {
             case PUBLISH -> {
                 ByteBuffer topic = take(packet, packet.getChar());

@@ -33,14 +33,14 @@ final class LoadClients implements AutoCloseable {
     private static final int CLIENTS_PER_ADDRESS = 12_000;
 
     private final InetSocketAddress broker;
-    private final Broker.@Nullable Login login;
+    private final MeasuredBroker.@Nullable Login login;
     private final Selector selector;
     private final Queue<LoadClient> clients = new ConcurrentLinkedQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
     private volatile @Nullable Thread waiting;
     private volatile @Nullable Exception failure;
 
-    private LoadClients(Broker broker, Selector selector) {
+    private LoadClients(MeasuredBroker broker, Selector selector) {
         this.broker =
                 new InetSocketAddress(broker.address().host(), broker.address().port());
         this.login = broker.login();
@@ -48,7 +48,7 @@ final class LoadClients implements AutoCloseable {
     }
 
     /** Creates an empty group and starts its reader thread. */
-    static LoadClients of(Broker broker) throws IOException {
+    static LoadClients of(MeasuredBroker broker) throws IOException {
         LoadClients clients = new LoadClients(broker, Selector.open());
         Thread reader = new Thread(clients::read, "perf-load-reader");
         reader.setDaemon(true);
@@ -126,7 +126,7 @@ final class LoadClients implements AutoCloseable {
 
     private void read() {
         ByteBuffer in = ByteBuffer.allocateDirect(READ_BYTES);
-        PacketWriter acknowledgements = new PacketWriter(ACKNOWLEDGEMENT_BYTES);
+        LoadPacketWriter acknowledgements = new LoadPacketWriter(ACKNOWLEDGEMENT_BYTES);
         try {
             while (true) {
                 selector.select();

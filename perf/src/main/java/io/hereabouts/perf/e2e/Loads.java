@@ -8,7 +8,7 @@ import java.util.List;
 final class Loads implements AutoCloseable {
     private final List<Load> opened = new ArrayList<>();
 
-    Load open(Broker broker, Load.Plan plan) throws MeasurementException, InterruptedException {
+    Load open(MeasuredBroker broker, Load.Plan plan) throws MeasurementException, InterruptedException {
         Load load = Load.open(broker, plan);
         opened.add(load);
         return load;

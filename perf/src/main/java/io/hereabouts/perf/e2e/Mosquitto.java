@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A running process of the Mosquitto broker that is installed on this machine, used as a baseline. It listens on the
  * loopback address and runs without persistence.
  */
-record Mosquitto(Process process, Broker broker) implements AutoCloseable {
+record Mosquitto(Process process, MeasuredBroker broker) implements AutoCloseable {
     /** The location of the broker on Debian, which is outside the PATH of ordinary users. */
     private static final Path DEBIAN_PROGRAM = Path.of("/usr/sbin/mosquitto");
 
@@ -28,7 +28,8 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
     /** Starts a broker that admits only the {@link BenchmarkUser}, and only to the topic names of benchmarks. */
     static Mosquitto startWithPassword() throws MeasurementException, InterruptedException {
         try (TempDirectory directory = TempDirectory.create()) {
-            return start(Broker.Login.BENCHMARK_USER, BenchmarkUser.writeMosquittoFiles(directory.path(), "perf/#"));
+            return start(
+                    MeasuredBroker.Login.BENCHMARK_USER, BenchmarkUser.writeMosquittoFiles(directory.path(), "perf/#"));
         }
     }
 
@@ -42,7 +43,7 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
         return start(null, List.of(authentication));
     }
 
-    private static Mosquitto start(Broker.@Nullable Login login, List<String> authentication)
+    private static Mosquitto start(MeasuredBroker.@Nullable Login login, List<String> authentication)
             throws MeasurementException, InterruptedException {
         MqttAddress address = new MqttAddress("127.0.0.1", Ports.free());
         List<String> configuration = new ArrayList<>(List.of(
@@ -54,8 +55,9 @@ record Mosquitto(Process process, Broker broker) implements AutoCloseable {
         configuration.addAll(authentication);
         try (TempDirectory directory = TempDirectory.create()) {
             Process process = launch(Files.write(directory.path().resolve("mosquitto.conf"), configuration));
-            Mosquitto mosquitto = new Mosquitto(process, new Broker("Mosquitto", address, login, () -> process.info()
-                    .totalCpuDuration()));
+            Mosquitto mosquitto =
+                    new Mosquitto(process, new MeasuredBroker("Mosquitto", address, login, () -> process.info()
+                            .totalCpuDuration()));
             try {
                 mosquitto.awaitListening();
                 return mosquitto;

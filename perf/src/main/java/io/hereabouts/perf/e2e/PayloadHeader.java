@@ -7,7 +7,7 @@ import java.util.Optional;
  * The first bytes of a benchmark message's payload, by which a subscriber identifies the message and computes its
  * latency. The rest of the payload is padding.
  *
- * @param run the {@link RunId} value of the benchmark run
+ * @param run the {@link BenchmarkRunId} value of the benchmark run
  * @param round the number of the round within the run
  * @param sequence the number of the message within the round, from 0
  * @param intendedNanos the {@link System#nanoTime} of this process at which the message was due to be sent

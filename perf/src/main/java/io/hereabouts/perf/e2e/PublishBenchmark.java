@@ -51,7 +51,7 @@ final class PublishBenchmark extends Benchmark {
     @Range(max = TinyWorld.MAX_DETECTORS)
     private int entities = 50;
 
-    private final RunId run = RunId.random();
+    private final BenchmarkRunId run = BenchmarkRunId.random();
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
@@ -59,13 +59,13 @@ final class PublishBenchmark extends Benchmark {
                 StackFixture fixture = StackFixture.openWithPassword(stack, progress);
                 TinyWorld world = addWorld(fixture);
                 Loads loads = new Loads()) {
-            Broker edge = fixture.edge();
+            MeasuredBroker edge = fixture.edge();
             LoadCandidate withEntity =
                     new LoadCandidate("stack", loads.open(edge, plan("spatial", world, true)), edge.cpuTime(), 2);
             LoadCandidate noEntity = new LoadCandidate(
                     "no entity", loads.open(edge, plan("no-entity", world, false)), edge.cpuTime(), 2);
             List<LoadCandidate> others = new ArrayList<>();
-            for (Broker broker : baselines.all()) {
+            for (MeasuredBroker broker : baselines.all()) {
                 Load plain = loads.open(broker, plan("baseline-" + others.size(), world, false));
                 others.add(new LoadCandidate(broker.name(), plain, broker.cpuTime(), 1));
             }

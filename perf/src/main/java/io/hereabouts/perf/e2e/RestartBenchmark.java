@@ -37,16 +37,16 @@ final class RestartBenchmark extends Benchmark {
         Figures figures = new Figures(result, progress);
         Random random = new Random(seed);
         try (FleetStack stack = new FleetStack(options, sessions, 0, /* tls= */ false, progress);
-                Devices devices = new Devices(stack, sessions, options.window, progress)) {
+                DeviceLoad devices = new DeviceLoad(stack, sessions, options.window, progress)) {
             long begin = System.nanoTime();
             stack.startUp();
             Measurement first = figures.addSecondsSince("first start", begin);
 
             // The first sessions also fill buffers and caches, so their heap is not counted.
             int warmUp = sessions / 5;
-            devices.createSessions(Devices.shuffled(0, warmUp, random));
+            devices.createSessions(DeviceLoad.shuffled(0, warmUp, random));
             long before = heapBytes(stack);
-            figures.add("new sessions", "/s", devices.createSessions(Devices.shuffled(warmUp, sessions, random)));
+            figures.add("new sessions", "/s", devices.createSessions(DeviceLoad.shuffled(warmUp, sessions, random)));
             figures.add(
                     "heap per offline session", "bytes", (heapBytes(stack) - before) / (double) (sessions - warmUp));
 
@@ -54,7 +54,7 @@ final class RestartBenchmark extends Benchmark {
             begin = System.nanoTime();
             stack.startUp();
             figures.ratio("restart ÷ first start", figures.addSecondsSince("restart", begin), first);
-            List<Integer> waking = Devices.shuffled(0, sessions, random).subList(0, WAKES);
+            List<Integer> waking = DeviceLoad.shuffled(0, sessions, random).subList(0, WAKES);
             devices.connectBackend();
             devices.queueCommands(waking);
             devices.wake(waking);

@@ -63,11 +63,11 @@ final class SessionsBenchmark extends Benchmark {
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         Figures figures = new Figures(result, progress);
         Random random = new Random(seed);
-        List<Integer> all = Devices.shuffled(0, sessions, random);
-        List<Integer> waking = Devices.shuffled(0, sessions, random).subList(0, Math.min(wakes, sessions));
+        List<Integer> all = DeviceLoad.shuffled(0, sessions, random);
+        List<Integer> waking = DeviceLoad.shuffled(0, sessions, random).subList(0, Math.min(wakes, sessions));
         phaseBegin = System.nanoTime();
         try (FleetStack stack = new FleetStack(options, sessions, 0, /* tls= */ false, progress);
-                Devices devices = new Devices(stack, sessions, options.window, progress)) {
+                DeviceLoad devices = new DeviceLoad(stack, sessions, options.window, progress)) {
             stack.startCluster(2, List.of("-Xms" + edgeHeap + "g", "-Xmx" + edgeHeap + "g"));
             URI api = URI.create("http://127.0.0.1:" + stack.addConsole() + "/api/");
             stack.awaitReady();
@@ -127,7 +127,7 @@ final class SessionsBenchmark extends Benchmark {
 
     private void awaitQueued(FleetStack stack, Figures figures)
             throws MeasurementException, IOException, InterruptedException {
-        long expected = (long) sessions * Devices.COMMANDS_PER_WAKE;
+        long expected = (long) sessions * DeviceLoad.COMMANDS_PER_WAKE;
         long begin = System.nanoTime();
         long onVictim;
         long total;

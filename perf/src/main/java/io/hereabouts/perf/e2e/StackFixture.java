@@ -46,8 +46,8 @@ final class StackFixture implements AutoCloseable {
     private final TempDirectory directory;
     private final Map<String, String> settings;
     private final Progress progress;
-    private final Broker.@Nullable Login login;
-    private final Broker edge;
+    private final MeasuredBroker.@Nullable Login login;
+    private final MeasuredBroker edge;
     private @Nullable ChildProcess stack;
     private final boolean isExternal;
 
@@ -57,10 +57,10 @@ final class StackFixture implements AutoCloseable {
         this.progress = progress;
         this.settings = new HashMap<>(options.settings());
         this.isExternal = options.kafka() != null;
-        this.login = withPassword && !isExternal ? Broker.Login.BENCHMARK_USER : null;
+        this.login = withPassword && !isExternal ? MeasuredBroker.Login.BENCHMARK_USER : null;
         if (options.kafka() != null) {
             settings.put("kafka.bootstrap-servers", options.kafka());
-            this.edge = new Broker(NAME, Objects.requireNonNull(options.mqtt()), null, Optional::empty);
+            this.edge = new MeasuredBroker(NAME, Objects.requireNonNull(options.mqtt()), null, Optional::empty);
             return;
         }
         progress.line("starting a stack");
@@ -127,7 +127,7 @@ final class StackFixture implements AutoCloseable {
         return Objects.requireNonNull(stack);
     }
 
-    Broker edge() {
+    MeasuredBroker edge() {
         return edge;
     }
 
@@ -178,8 +178,9 @@ final class StackFixture implements AutoCloseable {
     }
 
     /** Returns the MQTT listener of a process that this fixture has started. */
-    Broker broker(ChildProcess edge) throws InterruptedException {
-        return new Broker(NAME, new MqttAddress(LOOPBACK, edge.port("mqtt")), login, () -> Optional.of(edge.cpuTime()));
+    MeasuredBroker broker(ChildProcess edge) throws InterruptedException {
+        return new MeasuredBroker(
+                NAME, new MqttAddress(LOOPBACK, edge.port("mqtt")), login, () -> Optional.of(edge.cpuTime()));
     }
 
     private ChildProcess keep(ChildProcess process) {

@@ -86,7 +86,7 @@ final class SubscribeBenchmark extends Benchmark {
     @Range(max = TinyWorld.MAX_DETECTORS)
     private int entities = 50;
 
-    private final String prefix = RunId.random().prefix();
+    private final String prefix = BenchmarkRunId.random().prefix();
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final Semaphore arrivals = new Semaphore(0);
     private final LongAdder unexpected = new LongAdder();
@@ -99,7 +99,7 @@ final class SubscribeBenchmark extends Benchmark {
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         try (Baselines baselines = baselineOptions.open();
                 StackFixture fixture = StackFixture.openWithPassword(stack, progress)) {
-            Broker second = fixture.broker(fixture.startEdge(prefix.replace('/', '-')));
+            MeasuredBroker second = fixture.broker(fixture.startEdge(prefix.replace('/', '-')));
             progress.line("adding " + entities + " entities, ids " + prefix + "/…");
             try (TinyWorld world = TinyWorld.add(fixture, prefix, entities)) {
                 connect("new", second, true);
@@ -107,7 +107,7 @@ final class SubscribeBenchmark extends Benchmark {
                 connect("known on the same edge", fixture.edge(), true);
                 Subscriber plain = connect("plain", fixture.edge(), false);
                 List<Subscriber> others = new ArrayList<>();
-                for (Broker broker : baselines.all()) {
+                for (MeasuredBroker broker : baselines.all()) {
                     others.add(connect(broker.name(), broker, false));
                 }
                 Random random = new Random(seed);
@@ -126,7 +126,7 @@ final class SubscribeBenchmark extends Benchmark {
         }
     }
 
-    private Subscriber connect(String label, Broker broker, boolean spatial)
+    private Subscriber connect(String label, MeasuredBroker broker, boolean spatial)
             throws MeasurementException, InterruptedException {
         String id = prefix.replace('/', '-') + "-" + subscribers.size();
         Subscriber subscriber = new Subscriber(label, spatial, broker.connect(id, this::received), new ArrayList<>());

@@ -144,10 +144,10 @@ public abstract class Benchmark implements Callable<Integer> {
     }
 
     private void report(Result result) throws MeasurementException {
-        String document = Report.json(result);
+        String document = ResultFormat.json(result);
         spec.commandLine()
                 .getOut()
-                .println(json ? document : Report.text(result).stripTrailing());
+                .println(json ? document : ResultFormat.text(result).stripTrailing());
         try {
             if (out != null) {
                 Files.writeString(out, document + System.lineSeparator());

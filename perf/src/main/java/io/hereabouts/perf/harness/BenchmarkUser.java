@@ -3,7 +3,7 @@ package io.hereabouts.perf.harness;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
-import io.hereabouts.edgeapi.security.PasswordHash;
+import io.hereabouts.security.PasswordHash;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.hereabouts.perf.mobility;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.Protocol;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.field.overlay.mft.Mft;
@@ -74,11 +74,11 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
         if (message instanceof Connect connect) {
             sessions.put(from, new Session(connect));
             protocol.subscribe(String.valueOf(from), new LinkedHashSet<>(connect.filters));
-        } else if (replicates && message instanceof Message.Pub pub) {
+        } else if (replicates && message instanceof OverlayMessage.Pub pub) {
             protocol.appended(
                     journal.publish(pub.publication().name(), pub.publication().body()));
         } else {
-            protocol.received(String.valueOf(from), (Message) message);
+            protocol.received(String.valueOf(from), (OverlayMessage) message);
         }
         sessions.forEach(this::serve);
     }
@@ -90,7 +90,7 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
             session.sending = entry.counter() > session.connect.delivered.get(entry.run())
                     && Filter.anyMatches(session.connect.filters, entry);
             if (session.sending) {
-                send(String.valueOf(subscriber), new Message.Pub(entry));
+                send(String.valueOf(subscriber), new OverlayMessage.Pub(entry));
             }
         }
     }
@@ -99,7 +99,7 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
     void confirmed(int to, Object message) {
         Session session = sessions.get(to);
         if (session == null) {
-            protocol.confirmed(String.valueOf(to), (Message) message);
+            protocol.confirmed(String.valueOf(to), (OverlayMessage) message);
         } else {
             session.sending = false;
             serve(to, session);
@@ -111,19 +111,19 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
         sessions.remove(to);
         protocol.linkDown(
                 String.valueOf(to),
-                unconfirmed.stream().map(Message.class::cast).toList());
+                unconfirmed.stream().map(OverlayMessage.class::cast).toList());
         if (simulation.station(to) instanceof ClientNode client) {
             client.dropped(number);
         }
     }
 
     @Override
-    public void broadcast(Message message) {
+    public void broadcast(OverlayMessage message) {
         broadcast(message, Codec.encode(message).length);
     }
 
     @Override
-    public void send(String peer, Message message) {
+    public void send(String peer, OverlayMessage message) {
         send(Integer.parseInt(peer), message, Codec.encode(message).length);
     }
 

@@ -3,7 +3,7 @@ package io.hereabouts.perf.mobility;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.field.overlay.mft.MftSubscriber;
 import java.nio.ByteBuffer;
@@ -54,17 +54,19 @@ final class ClientNode extends Station {
     void received(int from, Object message, double milliwatts) {
         double silence = simulation.schedule.now() - heardAt;
         boolean seeks = broker == NONE ? milliwatts >= STRONG || silence > NOTICE_SECONDS : silence > SILENCE_SECONDS;
-        if (seeks && from != broker && (message instanceof Message.Heartbeat || message instanceof Message.Announce)) {
+        if (seeks
+                && from != broker
+                && (message instanceof OverlayMessage.Heartbeat || message instanceof OverlayMessage.Announce)) {
             attach(from);
         }
         heardAt = from == broker ? simulation.schedule.now() : heardAt;
-        Entry publication = message instanceof Message.Pub pub
+        Entry publication = message instanceof OverlayMessage.Pub pub
                 ? pub.publication()
-                : message instanceof Message.Rep rep ? rep.publication() : null;
+                : message instanceof OverlayMessage.Rep rep ? rep.publication() : null;
         if (publication != null) {
             delivered.advance(publication.run(), publication.counter());
             simulation.delivered(number, ByteBuffer.wrap(publication.body()).getInt());
-        } else if (message instanceof Message.Filters held && from == broker) {
+        } else if (message instanceof OverlayMessage.Filters held && from == broker) {
             subscriber.repair(held).forEach(this::send);
         }
     }
@@ -92,7 +94,7 @@ final class ClientNode extends Station {
     private void sendNext() {
         if (!sending && broker != NONE && !unconfirmed.isEmpty()) {
             sending = true;
-            send(new Message.Pub(unconfirmed.element()));
+            send(new OverlayMessage.Pub(unconfirmed.element()));
         }
     }
 
@@ -102,11 +104,11 @@ final class ClientNode extends Station {
 
     @Override
     void confirmed(int to, Object message) {
-        if (message instanceof Message.Pub) {
+        if (message instanceof OverlayMessage.Pub) {
             sending = false;
             unconfirmed.remove();
             sendNext();
-        } else if (!(message instanceof Message.Mig)) {
+        } else if (!(message instanceof OverlayMessage.Mig)) {
             simulation.subscribed(number);
         }
     }

@@ -7,17 +7,17 @@ import org.apache.commons.math3.stat.regression.SimpleRegression;
 /**
  * A curve fitted to measured points by least squares. Immutable.
  *
- * <p>Akaike's information criterion, corrected for small samples, decides which {@link Shape} explains the points best.
- * It prefers a curve with a slope only if that curve fits better than chance would explain.
+ * <p>Akaike's information criterion, corrected for small samples, decides which {@link CurveShape} explains the points
+ * best. It prefers a curve with a slope only if that curve fits better than chance would explain.
  *
  * <p>Measurements also have systematic errors that repeating them on one machine does not reveal, such as those from
  * caches and other processes. The criterion assumes such an error of {@value #SYSTEMATIC_ERROR} times the mean. A slope
  * that changes y by less than that over all x therefore counts as constant.
  *
- * @param slope the coefficient b of the {@link Shape}; 0 for a constant
+ * @param slope the coefficient b of the {@link CurveShape}; 0 for a constant
  * @param aic the value of the criterion; smaller is better
  */
-record Fit(Shape shape, double intercept, double slope, double aic) {
+record Fit(CurveShape shape, double intercept, double slope, double aic) {
 
     /** The systematic error that is assumed for every measurement, as a fraction of the mean of y. */
     static final double SYSTEMATIC_ERROR = 0.1;
@@ -44,7 +44,7 @@ record Fit(Shape shape, double intercept, double slope, double aic) {
                 || points.stream().map(Point::x).distinct().count() < 3) {
             throw new IllegalArgumentException(points.size() + " points are too few to tell a curve from another");
         }
-        List<Fit> fits = Stream.of(Shape.values())
+        List<Fit> fits = Stream.of(CurveShape.values())
                 .map(shape -> of(shape, points))
                 .filter(fit -> fit.slope >= 0)
                 .toList();
@@ -55,12 +55,12 @@ record Fit(Shape shape, double intercept, double slope, double aic) {
                 .orElseThrow();
     }
 
-    private static Fit of(Shape shape, List<Point> points) {
+    private static Fit of(CurveShape shape, List<Point> points) {
         int n = points.size();
         double mean = points.stream().mapToDouble(Point::y).average().orElseThrow();
         SimpleRegression regression = new SimpleRegression();
         points.forEach(p -> regression.addData(shape.of(p.x), p.y));
-        boolean constant = shape == Shape.CONSTANT;
+        boolean constant = shape == CurveShape.CONSTANT;
         double squares = constant ? regression.getTotalSumSquares() : regression.getSumSquaredErrors();
         double error = squares / n + SYSTEMATIC_ERROR * SYSTEMATIC_ERROR * mean * mean;
         int unknowns = constant ? 2 : 3;

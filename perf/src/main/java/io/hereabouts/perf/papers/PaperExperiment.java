@@ -1,8 +1,8 @@
 package io.hereabouts.perf.papers;
 
-import static io.hereabouts.perf.papers.Shape.CONSTANT;
-import static io.hereabouts.perf.papers.Shape.LINEAR;
-import static io.hereabouts.perf.papers.Shape.LOGARITHMIC;
+import static io.hereabouts.perf.papers.CurveShape.CONSTANT;
+import static io.hereabouts.perf.papers.CurveShape.LINEAR;
+import static io.hereabouts.perf.papers.CurveShape.LOGARITHMIC;
 
 import java.util.Arrays;
 import java.util.List;
@@ -83,7 +83,7 @@ enum PaperExperiment {
     }
 
     /** Returns the curve shapes that are acceptable for this experiment, both in memory and in the database. */
-    List<Shape> expected() {
+    List<CurveShape> expected() {
         return switch (this) {
             case RATE -> List.of(CONSTANT);
             case SUBSCRIPTIONS, SIZE, ADD_COUNT -> List.of(CONSTANT, LOGARITHMIC);

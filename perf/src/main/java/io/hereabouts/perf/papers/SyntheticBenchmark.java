@@ -184,7 +184,7 @@ final class SyntheticBenchmark extends Benchmark {
         Fit fit = Fit.best(points.stream()
                 .flatMap(p -> times.apply(p).micros().stream().map(y -> new Fit.Point(p.x(), y)))
                 .toList());
-        String expected = experiment.expected().stream().map(Shape::title).collect(Collectors.joining(" or "));
+        String expected = experiment.expected().stream().map(CurveShape::title).collect(Collectors.joining(" or "));
         result.note(String.format(
                 Locale.ROOT,
                 "%s, %s: %s, %.3g + %.3g · %s",
@@ -193,7 +193,7 @@ final class SyntheticBenchmark extends Benchmark {
                 fit.shape().title(),
                 fit.intercept(),
                 fit.slope(),
-                fit.shape() == Shape.LOGARITHMIC ? "ln x" : "x"));
+                fit.shape() == CurveShape.LOGARITHMIC ? "ln x" : "x"));
         result.limit(new Limit(
                 experiment.id() + ", " + mode + ": curves other than " + expected,
                 "curves",

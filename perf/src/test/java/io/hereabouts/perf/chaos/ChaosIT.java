@@ -3,12 +3,12 @@ package io.hereabouts.perf.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.perf.Benchmarks;
-import io.hereabouts.perf.chaos.Step.Kind;
-import io.hereabouts.perf.chaos.Step.Part;
+import io.hereabouts.perf.chaos.ScheduledFault.Kind;
+import io.hereabouts.perf.chaos.ScheduledFault.Part;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Measurement;
-import io.hereabouts.perf.harness.Report;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.ResultFormat;
 import io.hereabouts.perf.harness.Scenario;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ class ChaosIT {
     private static final long SEED = Long.getLong("hereabouts.chaos.seed", 10);
     private static final int RATE = Integer.getInteger("hereabouts.chaos.rate", 40);
     private static final int DEVICES = Integer.getInteger("hereabouts.chaos.devices", 200);
-    private static final int MOVES = Integer.getInteger("hereabouts.chaos.moves", Schedule.MOVES_PER_KILL);
+    private static final int MOVES = Integer.getInteger("hereabouts.chaos.moves", FaultSchedule.MOVES_PER_KILL);
 
     /** One minute is enough to kill the active controller, and three minutes to kill every broker. */
     private static final int BROKER_MINUTES = Integer.getInteger("hereabouts.chaos.broker-minutes", 1);
@@ -34,8 +34,8 @@ class ChaosIT {
     /** The schedule is written by hand, because a generated one reserves far more time than a recovery needs. */
     @Test
     void shouldAccountForEveryCopyWhateverDies() throws Exception {
-        List<Step> schedule =
-                new ArrayList<>(Schedule.ofMoves(SEED, MOVES, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE));
+        List<ScheduledFault> schedule =
+                new ArrayList<>(FaultSchedule.ofMoves(SEED, MOVES, ChaosStack.EDGES, ChaosLoad.CLIENTS_PER_EDGE));
         append(schedule, Fault.EDGE, new Part(Kind.EDGE, 1), 0);
         append(schedule, Fault.ROUTER, new Part(Kind.ROUTER, 0), 0);
         append(schedule, Fault.RESOLVER, new Part(Kind.RESOLVER, 0), 0);
@@ -51,7 +51,7 @@ class ChaosIT {
         assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", MOVES, MOVES));
         assertThat(figures(result, "move from a killed edge.*")).singleElement().satisfies(figure -> assertThat(
                         figure.rounds())
-                .hasSize(MOVES / Schedule.MOVES_PER_KILL * ChaosLoad.CLIENTS_PER_EDGE));
+                .hasSize(MOVES / FaultSchedule.MOVES_PER_KILL * ChaosLoad.CLIENTS_PER_EDGE));
         assertThat(result.invariants())
                 .filteredOn(invariant -> invariant.of().matches("crowd: .*(delivered|Session Present 1)"))
                 .hasSize(3)
@@ -72,8 +72,8 @@ class ChaosIT {
     @Test
     void shouldLoseNothingWhenEdgesAreKilledDuringAndAfterParking() throws Exception {
         Result result = run(List.of(
-                new Step(1, 125, Fault.EDGE, new Part(Kind.EDGE, 0), 0, 0),
-                new Step(2, 190, Fault.EDGE, new Part(Kind.EDGE, 1), 0, 0)));
+                new ScheduledFault(1, 125, Fault.EDGE, new Part(Kind.EDGE, 0), 0, 0),
+                new ScheduledFault(2, 190, Fault.EDGE, new Part(Kind.EDGE, 1), 0, 0)));
 
         assertNothingLost(result);
         assertThat(figures(result, "parked").get(0).median()).isPositive();
@@ -81,7 +81,7 @@ class ChaosIT {
 
     @Test
     void shouldLoseNothingWhenTheClockSteps() throws Exception {
-        List<Step> schedule = new ArrayList<>();
+        List<ScheduledFault> schedule = new ArrayList<>();
         append(schedule, Fault.AHEAD, new Part(Kind.KAFKA, 0), 25);
         append(schedule, Fault.BACK, new Part(Kind.KAFKA, 0), 0);
 
@@ -90,12 +90,12 @@ class ChaosIT {
 
     @Test
     void shouldLoseNothingInAnOutageThatOutlastsEveryTimeout() throws Exception {
-        assertNothingLost(run(Schedule.of(SEED, List.of(Fault.OUTAGE), ChaosStack.EDGES, ChaosStack.ROUTERS, 0)));
+        assertNothingLost(run(FaultSchedule.of(SEED, List.of(Fault.OUTAGE), ChaosStack.EDGES, ChaosStack.ROUTERS, 0)));
     }
 
     @Test
     void shouldReportWhatATruncationRemovesAndDeliverEverythingAfterIt() throws Exception {
-        List<Step> schedule = new ArrayList<>();
+        List<ScheduledFault> schedule = new ArrayList<>();
         append(schedule, Fault.TRUNCATION, new Part(Kind.KAFKA, 0), 8);
         append(schedule, Fault.EDGE, new Part(Kind.EDGE, 0), 0);
 
@@ -107,7 +107,7 @@ class ChaosIT {
                 .containsExactly("QoS 1, dropped: messages-lost", "QoS 2, dropped: messages-lost");
     }
 
-    private static Result run(List<Step> schedule) throws Exception {
+    private static Result run(List<ScheduledFault> schedule) throws Exception {
         boolean stepsClock = schedule.stream().anyMatch(step -> step.fault().stepsClock());
         Result.Builder builder = Result.of(new Scenario("chaos", SEED, Map.of()));
         ChaosTest.run(
@@ -119,12 +119,12 @@ class ChaosIT {
                 System.out::println,
                 builder);
         Result result = builder.build();
-        System.out.println(Report.text(result));
+        System.out.println(ResultFormat.text(result));
         return result;
     }
 
-    private static void append(List<Step> schedule, Fault fault, Part part, int seconds) {
-        schedule.add(new Step(schedule.size() + 1, 0, fault, part, seconds, 0));
+    private static void append(List<ScheduledFault> schedule, Fault fault, Part part, int seconds) {
+        schedule.add(new ScheduledFault(schedule.size() + 1, 0, fault, part, seconds, 0));
     }
 
     /** Asserts that each guarantee was exercised and held. */

@@ -39,11 +39,11 @@ class BaselinesIT {
 
         assertThat(options.parameters()).isEqualTo(Map.of("baseline", address));
         try (Baselines baselines = options.open()) {
-            assertThat(baselines.all()).extracting(Broker::name).containsExactly("Mosquitto", address);
+            assertThat(baselines.all()).extracting(MeasuredBroker::name).containsExactly("Mosquitto", address);
             assertThat(baselines.all())
                     .extracting(broker -> broker.cpuTime().get().isPresent())
                     .containsExactly(true, false);
-            for (Broker broker : baselines.all()) {
+            for (MeasuredBroker broker : baselines.all()) {
                 try (Load load = Load.open(broker, Load.Plan.toOne(2, 2, 1, 100))) {
                     assertThat(load.atRate(100, Duration.ofMillis(100)).delivered())
                             .isEqualTo(10);

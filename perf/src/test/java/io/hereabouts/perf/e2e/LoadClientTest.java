@@ -27,7 +27,7 @@ class LoadClientTest implements LoadClient.Listener {
     private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
 
     private final List<String> events = new ArrayList<>();
-    private final PacketWriter writer = new PacketWriter(16);
+    private final LoadPacketWriter writer = new LoadPacketWriter(16);
     private final Socket broker;
     private final LoadClient client;
 
@@ -61,7 +61,8 @@ class LoadClientTest implements LoadClient.Listener {
         send("20 0d 00 00 0a 24 01 11 00 00 00 21 21 00 02");
         for (int n = 0; n < 2; n++) {
             assertThat(client.mayPublish()).isTrue();
-            client.publish(writer, 1, PacketWriter.string("t"), PacketWriter.userProperties("k", "v"), new byte[] {9});
+            client.publish(
+                    writer, 1, LoadPacketWriter.string("t"), LoadPacketWriter.userProperties("k", "v"), new byte[] {9});
         }
         assertThat(client.mayPublish()).isFalse();
         send("40 02 00 01 40 03 00 02 97");

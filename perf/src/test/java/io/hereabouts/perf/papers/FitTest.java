@@ -28,7 +28,7 @@ class FitTest {
         return points;
     }
 
-    private static Shape best(DoubleUnaryOperator curve, double noise, long seed) {
+    private static CurveShape best(DoubleUnaryOperator curve, double noise, long seed) {
         return Fit.best(points(curve, noise, DECADES, seed)).shape();
     }
 
@@ -36,9 +36,9 @@ class FitTest {
     @ValueSource(doubles = {0, 0.05, 0.1})
     void shouldTellTheCurvesApartThroughNoise(double noise) {
         for (long seed = 1; seed <= 200; seed++) {
-            assertThat(best(x -> 30, noise, seed)).isEqualTo(Shape.CONSTANT);
-            assertThat(best(x -> 1 + 0.5 * Math.log(x), noise, seed)).isEqualTo(Shape.LOGARITHMIC);
-            assertThat(best(x -> 5 + 0.01 * x, noise, seed)).isEqualTo(Shape.LINEAR);
+            assertThat(best(x -> 30, noise, seed)).isEqualTo(CurveShape.CONSTANT);
+            assertThat(best(x -> 1 + 0.5 * Math.log(x), noise, seed)).isEqualTo(CurveShape.LOGARITHMIC);
+            assertThat(best(x -> 5 + 0.01 * x, noise, seed)).isEqualTo(CurveShape.LINEAR);
         }
     }
 
@@ -55,7 +55,7 @@ class FitTest {
                 points.add(new Fit.Point(100 * Math.pow(10, i), micros));
             }
         }
-        assertThat(Fit.best(points).shape()).isEqualTo(Shape.LOGARITHMIC);
+        assertThat(Fit.best(points).shape()).isEqualTo(CurveShape.LOGARITHMIC);
     }
 
     @Test
@@ -71,12 +71,12 @@ class FitTest {
 
     @Test
     void shouldNotTakeASlopeOfAFewPercentForGrowth() {
-        assertThat(best(x -> 30 + 0.2 * Math.log(x), 0, 1)).isEqualTo(Shape.CONSTANT);
+        assertThat(best(x -> 30 + 0.2 * Math.log(x), 0, 1)).isEqualTo(CurveShape.CONSTANT);
     }
 
     @Test
     void shouldCallConstantWhatFalls() {
-        assertThat(best(x -> 30 - 2 * Math.log(x), 0.02, 1)).isEqualTo(Shape.CONSTANT);
+        assertThat(best(x -> 30 - 2 * Math.log(x), 0.02, 1)).isEqualTo(CurveShape.CONSTANT);
     }
 
     @Test

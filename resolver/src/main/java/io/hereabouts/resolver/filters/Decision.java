@@ -41,7 +41,7 @@ record Decision(
         statuses = List.copyOf(statuses);
     }
 
-    static Decision refused(Request request, Refusal refusal) {
+    static Decision refused(ActivationRequest request, Refusal refusal) {
         return new Decision(List.of(), List.of(Reply.refused(request, refusal)), List.of(), List.of(), List.of());
     }
 

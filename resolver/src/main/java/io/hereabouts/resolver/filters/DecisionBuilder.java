@@ -56,7 +56,7 @@ final class DecisionBuilder {
         }
     }
 
-    void finish(Request request) {
+    void finish(ActivationRequest request) {
         if (request.input() != null) {
             done.add(request.input());
         }
@@ -66,7 +66,7 @@ final class DecisionBuilder {
      * Writes the requested interest to every partition that has a slice of the neighborhood, and adds the reply.
      * Refuses the request instead if the interest is new and a reference of the neighborhood no longer exists.
      */
-    void accept(Neighborhood n, Request request, Outcome outcome) {
+    void accept(Neighborhood n, ActivationRequest request, Outcome outcome) {
         if (!n.admits(request)) {
             reply(Reply.refused(request, Refusal.unknownReferences(n.descriptor, n.unknown, n.warning)));
             return;

@@ -15,12 +15,12 @@ import java.util.TreeMap;
  */
 final class DirectBatch {
 
-    private final List<Request> requests = new ArrayList<>();
+    private final List<ActivationRequest> requests = new ArrayList<>();
     private final List<InputOffset> withdrawals = new ArrayList<>();
     private final Map<Integer, Long> endOffsets = new TreeMap<>();
 
     void request(Interest interest, long requestId, InputOffset input) {
-        requests.add(new Request(interest, requestId, input));
+        requests.add(new ActivationRequest(interest, requestId, input));
         cover(input);
     }
 
@@ -42,7 +42,7 @@ final class DirectBatch {
         return endOffsets.isEmpty();
     }
 
-    List<Request> requests() {
+    List<ActivationRequest> requests() {
         return requests;
     }
 

@@ -142,7 +142,7 @@ final class FilterRegistry {
             if (restored.isInSync(interest)) {
                 neighborhoods.getOrCreate(interest.neighborhood()).descriptor = descriptor;
             } else {
-                join(new Request(interest, 0, null), descriptor, builder);
+                join(new ActivationRequest(interest, 0, null), descriptor, builder);
             }
         });
         neighborhoods.copy().forEach(n -> neighborhoods.releaseIfUnused(n, now));
@@ -194,7 +194,7 @@ final class FilterRegistry {
      * Handles an edge's request for an interest. The reply is in the returned decision, or in a later decision if the
      * neighborhood has to be resolved first.
      */
-    Decision join(Request request, String descriptor) {
+    Decision join(ActivationRequest request, String descriptor) {
         DecisionBuilder builder = builder();
         join(request, descriptor, builder);
         return builder.decision();
@@ -208,7 +208,7 @@ final class FilterRegistry {
         DecisionBuilder builder = builder();
         Neighborhood n = neighborhoods.get(interest.neighborhood());
         if (n != null && n.state == State.RESOLVING) {
-            n.waiting.add(new Waiting(new Request(interest, 0, input), false));
+            n.waiting.add(new Waiting(new ActivationRequest(interest, 0, input), false));
         } else {
             builder.done.add(input);
             if (n != null) {
@@ -407,7 +407,7 @@ final class FilterRegistry {
         return builder.decision();
     }
 
-    private void join(Request request, String descriptor, DecisionBuilder builder) {
+    private void join(ActivationRequest request, String descriptor, DecisionBuilder builder) {
         NeighborhoodId id = request.interest().neighborhood();
         NeighborhoodId sameHandle = neighborhoods.sameHandle(id);
         if (sameHandle != null) {
@@ -461,7 +461,7 @@ final class FilterRegistry {
         builder.resolutions.add(new Resolve(n.id, n.descriptor, unknown));
     }
 
-    private void accept(Neighborhood n, Request request, Outcome outcome, DecisionBuilder builder) {
+    private void accept(Neighborhood n, ActivationRequest request, Outcome outcome, DecisionBuilder builder) {
         if (n.admits(request)) {
             neighborhoods.cancelLinger(n);
         }

@@ -184,7 +184,7 @@ public final class FilterWriter implements AutoCloseable {
         }
     }
 
-    private void reply(Request request, Resolved answer, OffsetTracker tracker) {
+    private void reply(ActivationRequest request, Resolved answer, OffsetTracker tracker) {
         InputOffset input = request.input();
         replies.send(request.interest().edge(), answer, () -> {
             if (input != null) {
@@ -197,7 +197,7 @@ public final class FilterWriter implements AutoCloseable {
         List<FilterPosition> positions = IntStream.range(0, offsets.length)
                 .mapToObj(partition -> new FilterPosition(partition, offsets[partition]))
                 .toList();
-        for (Request request : batch.requests()) {
+        for (ActivationRequest request : batch.requests()) {
             Resolved answer = new Resolved(
                     request.requestId(), ReasonCode.SUCCESS.code(), "", 0L, 0, positions, generation(), null);
             reply(request, answer, tracker);
@@ -226,7 +226,7 @@ public final class FilterWriter implements AutoCloseable {
     }
 
     private Resolved resolved(Decision decision, Reply reply, long[] offsets) {
-        Request request = reply.request();
+        ActivationRequest request = reply.request();
         Refusal refusal = reply.refusal();
         if (refusal != null) {
             return new Resolved(

@@ -187,7 +187,7 @@ public final class InterestProcessor implements FilterListener {
             } else {
                 InterestRequest request = Framing.decode(record.value(), InterestRequest.class);
                 join(
-                        new Request(interest, request.getRequestId(), input),
+                        new ActivationRequest(interest, request.getRequestId(), input),
                         request.getDescriptor(),
                         Objects.requireNonNullElse(UserHeader.read(record.headers()), NO_USER));
             }
@@ -252,7 +252,7 @@ public final class InterestProcessor implements FilterListener {
         }
     }
 
-    private void join(Request request, String descriptor, String user) {
+    private void join(ActivationRequest request, String descriptor, String user) {
         NeighborhoodId id = request.interest().neighborhood();
         if (id.hasMembers() && !NeighborhoodId.ofCanonical(descriptor).equals(id)) {
             decide(() -> Decision.refused(

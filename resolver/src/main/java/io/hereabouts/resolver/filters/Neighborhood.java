@@ -36,7 +36,7 @@ final class Neighborhood {
      *
      * @param join true for a request, false for a withdrawal
      */
-    record Waiting(Request request, boolean join) {
+    record Waiting(ActivationRequest request, boolean join) {
 
         /**
          * Returns true for a request that the resolver made itself to restore an interest. Such a request gets no
@@ -125,12 +125,12 @@ final class Neighborhood {
      * Returns true if the request may be granted. If a reference is missing from the world model, only requests for
      * existing interests are granted.
      */
-    boolean admits(Request request) {
+    boolean admits(ActivationRequest request) {
         return unknown.isEmpty() || !isNew(request);
     }
 
     /** Returns true if an edge requests an interest that is neither active nor being restored by this resolver. */
-    boolean isNew(Request request) {
+    boolean isNew(ActivationRequest request) {
         return request.input() != null && !interests.containsKey(request.interest());
     }
 

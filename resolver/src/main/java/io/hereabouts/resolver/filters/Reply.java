@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the reason for the refusal, or null if the request is granted
  */
 record Reply(
-        Request request,
+        ActivationRequest request,
         Outcome outcome,
         long worldVersion,
         int entityCount,
@@ -37,7 +37,7 @@ record Reply(
         REFUSED
     }
 
-    static Reply refused(Request request, Refusal refusal) {
+    static Reply refused(ActivationRequest request, Refusal refusal) {
         return new Reply(request, Outcome.REFUSED, 0, 0, "", null, refusal);
     }
 }

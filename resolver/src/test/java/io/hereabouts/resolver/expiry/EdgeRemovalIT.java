@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.ResolverConfig;
-import io.hereabouts.runtime.kafka.EdgeRegistry.Removal;
-import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.kafka.RemovalPhase;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.lease.EdgeRegistry.Removal;
+import io.hereabouts.runtime.lease.EdgesLog;
+import io.hereabouts.runtime.lease.RemovalPhase;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.Publication;

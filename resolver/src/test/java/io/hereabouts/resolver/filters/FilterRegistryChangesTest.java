@@ -157,8 +157,8 @@ class FilterRegistryChangesTest {
         registry.join(request(ID, 1), "a");
         Interest second = new Interest(ID, TopicFilter.parse("noise/#"), EdgeId.of("e"));
         Interest elsewhere = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("f"));
-        registry.join(new Request(second, 2, new InputOffset(0, 2)), "a");
-        registry.join(new Request(elsewhere, 3, new InputOffset(0, 3)), "a");
+        registry.join(new ActivationRequest(second, 2, new InputOffset(0, 2)), "a");
+        registry.join(new ActivationRequest(elsewhere, 3, new InputOffset(0, 3)), "a");
         assertThat(registry.resolved(ID, filter(0, 1), 0).statuses()).isEmpty();
         registry.changed(change(2, "here"), 0);
 
@@ -213,7 +213,7 @@ class FilterRegistryChangesTest {
     void shouldRefuseWhoComesWhenAReferenceIsDeletedAndKeepWhoIsThere() {
         touch();
         Interest late = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
-        registry.join(new Request(late, 2, new InputOffset(0, 2)), "a");
+        registry.join(new ActivationRequest(late, 2, new InputOffset(0, 2)), "a");
 
         Decision decision = registry.resolved(ID, without("zone/gone", filter(2, "here", 0)), 0);
 
@@ -250,7 +250,7 @@ class FilterRegistryChangesTest {
         registry.leave(interest(ID), new InputOffset(0, 1), 1_000);
 
         Interest late = new Interest(ID, TopicFilter.parse("air/#"), EdgeId.of("late"));
-        registry.join(new Request(late, 2, new InputOffset(0, 2)), "a");
+        registry.join(new ActivationRequest(late, 2, new InputOffset(0, 2)), "a");
         registry.runTimers(1_100);
 
         assertThat(registry.size()).isZero();

@@ -224,7 +224,7 @@ class FilterRegistryMovesTest {
         String nearBoth = NEAR_BUS.replace("\"bus/7\"", "\"bus/7\",\"depot/1\"");
         put("depot/1", AT_GATE.point());
         put("bus/7", AWAY.point());
-        Request request = join(nearBoth).request();
+        ActivationRequest request = join(nearBoth).request();
         put("bus/7", PhysicalEntity.NO_GEOMETRY);
         put("gate/2", AT_GATE.point());
         statuses.clear();
@@ -238,7 +238,7 @@ class FilterRegistryMovesTest {
         });
     }
 
-    private void takeOver(Request held, String descriptor) throws Exception {
+    private void takeOver(ActivationRequest held, String descriptor) throws Exception {
         FilterInventory inventory = new FilterInventory(id -> true);
         for (Write write : writes) {
             var record = FilterRecords.toRecord("filters", write);

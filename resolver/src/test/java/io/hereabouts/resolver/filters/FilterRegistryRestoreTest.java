@@ -86,7 +86,7 @@ class FilterRegistryRestoreTest {
                 .containsExactly(new StatusUpdate(ID, Set.of(EdgeId.of("e")), 7, 1, List.of(GONE), "", "", null));
         assertThat(next.references()).isEmpty();
 
-        Decision late = next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a");
+        Decision late = next.join(new ActivationRequest(newcomer(), 2, new InputOffset(0, 2)), "a");
         assertThat(late.resolutions()).isEmpty();
         assertThat(late.writes()).isEmpty();
         assertThat(late.replies()).singleElement().satisfies(reply -> assertThat(
@@ -102,7 +102,7 @@ class FilterRegistryRestoreTest {
         FilterRegistry next = successorWithReference();
         next.checked(new MissingEntities(7, Set.of(), Set.of()));
 
-        assertThat(next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a")
+        assertThat(next.join(new ActivationRequest(newcomer(), 2, new InputOffset(0, 2)), "a")
                         .replies())
                 .extracting(Reply::outcome)
                 .containsExactly(Outcome.KNOWN);
@@ -115,7 +115,7 @@ class FilterRegistryRestoreTest {
         assertThat(next.join(request(ID, 1), "a").replies())
                 .extracting(Reply::outcome)
                 .containsExactly(Outcome.KNOWN);
-        Decision late = next.join(new Request(newcomer(), 2, new InputOffset(0, 2)), "a");
+        Decision late = next.join(new ActivationRequest(newcomer(), 2, new InputOffset(0, 2)), "a");
         assertThat(late.replies()).isEmpty();
         assertThat(late.resolutions())
                 .extracting(Decision.Resolve::unknown)

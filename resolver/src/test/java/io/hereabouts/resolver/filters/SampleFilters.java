@@ -57,8 +57,8 @@ final class SampleFilters {
                 null);
     }
 
-    static Request request(NeighborhoodId id, long requestId) {
-        return new Request(interest(id), requestId, new InputOffset(0, requestId));
+    static ActivationRequest request(NeighborhoodId id, long requestId) {
+        return new ActivationRequest(interest(id), requestId, new InputOffset(0, requestId));
     }
 
     static Interest interest(NeighborhoodId id) {

@@ -82,7 +82,7 @@ final class SimulatedEdges {
 
     /** Records a reply. If the reply refuses a current interest, the edge withdraws that interest. */
     void take(Reply reply) {
-        Request request = reply.request();
+        ActivationRequest request = reply.request();
         Interest interest = request.interest();
         answered.add(request.requestId());
         if (reply.refusal() == null) {
@@ -107,7 +107,7 @@ final class SimulatedEdges {
     }
 
     /** Returns true if the interest has not been withdrawn since the request. */
-    private boolean isLast(Request request) {
+    private boolean isLast(ActivationRequest request) {
         for (int i = log.size() - 1; i >= 0; i--) {
             if (log.get(i).interest.equals(request.interest()) && log.get(i).requestId == null) {
                 return i < request.requestId();

@@ -128,7 +128,7 @@ final class SimulatedOwner {
         InputOffset input = new InputOffset(0, offset);
         unfinished.add(offset);
         if (said.requestId() != null) {
-            Request request = new Request(interest, said.requestId(), input);
+            ActivationRequest request = new ActivationRequest(interest, said.requestId(), input);
             perform(registry.join(request, SimulatedEdges.descriptor(interest)), writes);
         } else if (isOutdated(interest, offset)) {
             unfinished.remove(offset);
@@ -267,7 +267,7 @@ final class SimulatedOwner {
         }
     }
 
-    private void assertIsRefusedRightly(Request request) {
+    private void assertIsRefusedRightly(ActivationRequest request) {
         NeighborhoodId id = request.interest().neighborhood();
         if (!id.equals(SimulatedWorld.REFUSED)) {
             assertThat(world.lacksReference(id) || world.referenceChanged(id) > registry.appliedVersion())

@@ -80,19 +80,20 @@ public final class DeviceExpression {
     private final Language.Compiled compiled;
 
     /** Not null if the expression only selects a value. That value is not converted, so a 64-bit id stays exact. */
-    private final @Nullable Selection plain;
+    private final @Nullable VariablePath plain;
 
     /**
      * The parts of {@code payload} that the expression can read. CEL gets no others, because it visits all of a value
      * before it applies an index. {@code payload[0].bt + item.t} would otherwise read a whole list for each item.
      */
-    private final List<Selection> ofPayload;
+    private final List<VariablePath> ofPayload;
 
     private DeviceExpression(String expression, Language language) {
         this.expression = expression;
         this.compiled = language.compile(expression);
-        List<Selection> all = Selection.allIn(compiled.tree());
-        this.plain = all.stream().filter(Selection::isWholeExpression).findAny().orElse(null);
+        List<VariablePath> all = VariablePath.allIn(compiled.tree());
+        this.plain =
+                all.stream().filter(VariablePath::isWholeExpression).findAny().orElse(null);
         this.ofPayload =
                 all.stream().filter(one -> one.variable().equals("payload")).toList();
     }
@@ -160,7 +161,8 @@ public final class DeviceExpression {
         try {
             return JsonValues.toJson(compiled.program().eval(name -> Optional.of(variables.apply(name))
                     .filter(value -> !value.isMissingNode())
-                    .map(value -> values.toCel(name.equals("payload") ? Selection.prune(value, ofPayload) : value))));
+                    .map(value ->
+                            values.toCel(name.equals("payload") ? VariablePath.prune(value, ofPayload) : value))));
         } catch (CelEvaluationException | ExhaustedException e) {
             budget.charge(STEPS_PER_FAILURE);
             throw new FailedException(

@@ -34,7 +34,9 @@ public final class TrackerTopics {
      */
     public static final String DOCTOR = "hereabouts-doctor/";
 
-    /** The prefix of the topic name of each result of an aggregate, as in {@code $hereabouts/aggregates/flow/road/7}. */
+    /**
+     * The prefix of the topic name of each result of an aggregate, as in {@code $hereabouts/aggregates/flow/road/7}.
+     */
     public static final String AGGREGATES = "$hereabouts/aggregates/";
 
     private TrackerTopics() {}

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
-import io.hereabouts.edgeapi.security.HttpAuthenticator;
-import io.hereabouts.edgeapi.security.PasswordHash;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.PemFiles;
+import io.hereabouts.security.HttpAuthenticator;
+import io.hereabouts.security.PasswordHash;
 import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;

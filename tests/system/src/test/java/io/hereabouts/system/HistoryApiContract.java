@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.cli.admin.HistoryCommand;
-import io.hereabouts.cli.admin.StateCommand;
-import io.hereabouts.edgeapi.security.HttpAuthenticator;
+import io.hereabouts.cli.console.HistoryCommand;
+import io.hereabouts.cli.console.StateCommand;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.io.PrintWriter;

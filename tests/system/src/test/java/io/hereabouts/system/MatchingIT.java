@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the models of the papers spaPS and GeoBroker from MQTT client to MQTT client, across two edges. Each client must
- * receive exactly the messages that the {@link Oracle} computes for it by brute force.
+ * Tests the models of the papers spaPS and GeoBroker from MQTT client to MQTT client, across two edges. Each client
+ * must receive exactly the messages that the {@link Oracle} computes for it by brute force.
  */
 @Tag("core")
 class MatchingIT {

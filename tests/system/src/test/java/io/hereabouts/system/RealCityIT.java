@@ -49,8 +49,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replays two days of Berlin's traffic detectors through the whole stack, to subscribers of two neighborhoods of the real
- * city.
+ * Replays two days of Berlin's traffic detectors through the whole stack, to subscribers of two neighborhoods of the
+ * real city.
  */
 @Tag("real-data")
 class RealCityIT {

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.cli.admin.DoctorCommand;
+import io.hereabouts.cli.doctor.DoctorCommand;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.Health;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.connectors.SourceConfig;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.kafka.KafkaSourceConfig;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Measure;
@@ -163,7 +163,7 @@ class TrackerTruncationIT {
         services.add(Tracker.launch(wiring.tracker(), new InMemoryWorld(ResolutionLimits.DEFAULT), metrics));
         services.add(Recorder.launch(wiring.recorder(), history, metrics));
         RowMapping mapping = RowMapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"to\": \"cargo\"}");
-        services.add(new SourceConfig("test", new UserTopic(READINGS, false), mapping, null, 0, false, null)
+        services.add(new KafkaSourceConfig("test", new UserTopic(READINGS, false), mapping, null, 0, false, null)
                 .launch(wiring.settings(), metrics));
         return services;
     }

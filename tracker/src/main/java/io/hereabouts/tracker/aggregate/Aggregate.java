@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.schemas.avro.Contribution;
-import io.hereabouts.world.Membership;
+import io.hereabouts.world.PlaceMembers;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the members of each place; null if they are the entities inside the geofences of a collection
  */
-public record Aggregate(AggregateRule rule, Set<String> places, @Nullable Membership membership) {
+public record Aggregate(AggregateRule rule, Set<String> places, @Nullable PlaceMembers membership) {
 
     /** The magnitude (2^53) from which a double cannot represent every integer. */
     private static final double FIRST_INEXACT = 0x1p53;

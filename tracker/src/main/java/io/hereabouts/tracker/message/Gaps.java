@@ -121,9 +121,9 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     }
 
     /**
-     * Adds the gap before the entity's newest message to a modifiable list. Of three consecutive short gaps of about the
-     * same length, the first is removed. That length is the device's normal interval, and such gaps would make each of
-     * its frequent messages write a large state.
+     * Adds the gap before the entity's newest message to a modifiable list. Of three consecutive short gaps of about
+     * the same length, the first is removed. That length is the device's normal interval, and such gaps would make each
+     * of its frequent messages write a large state.
      *
      * @param isCandidate tests whether a gap belongs to the same sequence of messages
      */

@@ -21,7 +21,7 @@ import java.util.List;
  * @param requiredByAlarms the properties without which the condition of an alarm fails, in alphabetical order
  */
 record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms, List<String> requiredByAlarms)
-        implements Neighborhoods.Definition<GeofenceCollection> {
+        implements RuleNeighborhoods.Definition<GeofenceCollection> {
 
     static CollectionDefinition of(CollectionRule rule, List<AlarmRule> alarms) {
         List<AlarmCondition> conditions = alarms.stream()
@@ -41,8 +41,8 @@ record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms, List<St
     }
 
     @Override
-    public Neighborhoods.Members<GeofenceCollection> load(
-            WorldModel world, Resolution resolution, Neighborhoods.Update<GeofenceCollection> update)
+    public RuleNeighborhoods.Members<GeofenceCollection> load(
+            WorldModel world, Resolution resolution, RuleNeighborhoods.Update<GeofenceCollection> update)
             throws WorldUnavailableException {
         List<Member> members = new ArrayList<>();
         List<PhysicalEntity> firstOmitted = new ArrayList<>();
@@ -59,7 +59,7 @@ record CollectionDefinition(CollectionRule rule, boolean isReadByAlarms, List<St
                 ? missingProperty(members)
                 : "omits " + omitted[0] + " of its entities, such as "
                         + firstOmitted.get(0).id() + ", because " + whyOmitted(rule.distance(), firstOmitted.get(0));
-        return new Neighborhoods.Members<>(new GeofenceCollection(rule, members), members.size(), warning);
+        return new RuleNeighborhoods.Members<>(new GeofenceCollection(rule, members), members.size(), warning);
     }
 
     private String missingProperty(List<Member> members) {

@@ -8,8 +8,8 @@ import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
-import io.hereabouts.runtime.kafka.RuleProblem;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.status.RuleProblem;
 import io.hereabouts.tracker.aggregate.Aggregate;
 import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
@@ -18,10 +18,10 @@ import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceCollection;
 import io.hereabouts.tracker.geofence.MovingEntities;
 import io.hereabouts.tracker.geofence.MovingGeofences;
-import io.hereabouts.tracker.rules.Neighborhoods.Definition;
-import io.hereabouts.tracker.rules.Neighborhoods.Members;
-import io.hereabouts.tracker.rules.Neighborhoods.Update;
-import io.hereabouts.world.Membership;
+import io.hereabouts.tracker.rules.RuleNeighborhoods.Definition;
+import io.hereabouts.tracker.rules.RuleNeighborhoods.Members;
+import io.hereabouts.tracker.rules.RuleNeighborhoods.Update;
+import io.hereabouts.world.PlaceMembers;
 import io.hereabouts.world.Resolution;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldChange;
@@ -61,17 +61,17 @@ public final class RuleResolver {
 
     /** The {@code for} and the {@code members} of an aggregate. */
     private record Places(NeighborhoodDescriptor descriptor, NeighborhoodDescriptor members)
-            implements Definition<Membership> {
+            implements Definition<PlaceMembers> {
         @Override
-        public Members<Membership> load(WorldModel world, Resolution resolution, Update<Membership> update)
+        public Members<PlaceMembers> load(WorldModel world, Resolution resolution, Update<PlaceMembers> update)
                 throws UnresolvableException, WorldUnavailableException {
-            Membership all = Membership.resolve(
+            PlaceMembers all = PlaceMembers.resolve(
                     world, resolution.selected(), members, update.before(), update.changes(), update.free());
             return new Members<>(all, all.size(), all.warning());
         }
 
         @Override
-        public boolean isTouched(Membership membership, WorldChange change) {
+        public boolean isTouched(PlaceMembers membership, WorldChange change) {
             return membership.isTouchedBy(change);
         }
     }
@@ -79,9 +79,9 @@ public final class RuleResolver {
     private final WorldModel world;
     private final WorldEntities entities;
     private final MovingEntities.Source positions;
-    private final Neighborhoods<GeofenceCollection> collections;
-    private final Neighborhoods<Set<String>> silenceRules;
-    private final Neighborhoods<Membership> memberships;
+    private final RuleNeighborhoods<GeofenceCollection> collections;
+    private final RuleNeighborhoods<Set<String>> silenceRules;
+    private final RuleNeighborhoods<PlaceMembers> memberships;
     private final Predicate<RuleSet> isSuperseded;
     private long worldVersion = -1;
     private volatile @Nullable ResolvedRules rules;
@@ -99,9 +99,9 @@ public final class RuleResolver {
         this.world = world;
         this.entities = new WorldEntities(world);
         this.positions = positions;
-        this.collections = new Neighborhoods<>(world, "collections", "geofences", maxGeofences);
-        this.silenceRules = new Neighborhoods<>(world, "silence", "entities", maxGeofences);
-        this.memberships = new Neighborhoods<>(world, "aggregates", "members", maxGeofences);
+        this.collections = new RuleNeighborhoods<>(world, "collections", "geofences", maxGeofences);
+        this.silenceRules = new RuleNeighborhoods<>(world, "silence", "entities", maxGeofences);
+        this.memberships = new RuleNeighborhoods<>(world, "aggregates", "members", maxGeofences);
         this.isSuperseded = isSuperseded;
     }
 
@@ -145,7 +145,7 @@ public final class RuleResolver {
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
         changes.forEach(entities::onChange);
         // The members of aggregates can take a minute, which must not delay the events after a start.
-        Map<String, Definition<Membership>> places = before == null ? Map.of() : placesOf(document);
+        Map<String, Definition<PlaceMembers>> places = before == null ? Map.of() : placesOf(document);
         if (!collections.update(fixedCollectionsOf(document), changes, () -> isSuperseded.test(document))
                 || !silenceRules.update(entitiesOf(document), changes, () -> isSuperseded.test(document))
                 || !memberships.update(places, changes, () -> isSuperseded.test(document))) {
@@ -198,8 +198,8 @@ public final class RuleResolver {
         return definitions;
     }
 
-    private static Map<String, Definition<Membership>> placesOf(RuleSet document) {
-        Map<String, Definition<Membership>> definitions = new LinkedHashMap<>();
+    private static Map<String, Definition<PlaceMembers>> placesOf(RuleSet document) {
+        Map<String, Definition<PlaceMembers>> definitions = new LinkedHashMap<>();
         for (AggregateRule rule : document.aggregates()) {
             if (rule.places() != null && rule.members() != null) {
                 definitions.put(rule.name(), new Places(rule.places(), rule.members()));
@@ -209,14 +209,14 @@ public final class RuleResolver {
     }
 
     private Map<String, Aggregate> aggregatesOf(RuleSet document, Map<String, GeofenceCollection> geofences) {
-        Map<String, Membership> resolved = memberships.members();
+        Map<String, PlaceMembers> resolved = memberships.members();
         Map<String, Aggregate> aggregates = new LinkedHashMap<>();
         for (AggregateRule rule : document.aggregates()) {
-            Membership membership = resolved.get(rule.name());
+            PlaceMembers membership = resolved.get(rule.name());
             GeofenceCollection collection = rule.collection() == null ? null : geofences.get(rule.collection());
             if (membership != null) {
                 aggregates.put(rule.name(), new Aggregate(rule, membership.places(), membership));
-            } else if (collection != null && collection.ids().size() <= Membership.MAX_PLACES) {
+            } else if (collection != null && collection.ids().size() <= PlaceMembers.MAX_PLACES) {
                 aggregates.put(rule.name(), new Aggregate(rule, collection.ids(), null));
             }
         }
@@ -244,7 +244,7 @@ public final class RuleResolver {
         current.addAll(memberships.problems());
         for (AggregateRule rule : document.aggregates()) {
             if (rule.collection() != null && !aggregates.containsKey(rule.name())) {
-                String problem = "needs a resolved collection of at most " + Membership.MAX_PLACES + " geofences";
+                String problem = "needs a resolved collection of at most " + PlaceMembers.MAX_PLACES + " geofences";
                 current.add(new RuleProblem("aggregates", rule.name(), problem));
             }
         }

@@ -13,8 +13,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * Sends the {@link Backlog} of one partition, one event at a time, which keeps the events of each entity in order. An
- * event is retried until it has been delivered or has become a dead letter. No method waits for the receiver.
+ * Sends the {@link WebhookBacklog} of one partition, one event at a time, which keeps the events of each entity in
+ * order. An event is retried until it has been delivered or has become a dead letter. No method waits for the receiver.
  * Thread-safe.
  */
 final class PartitionSender {
@@ -25,18 +25,18 @@ final class PartitionSender {
     /** A negative delay makes Failsafe use the backoff. */
     private static final Duration USE_BACKOFF = Duration.ofSeconds(-1);
 
-    private static final RetryPolicy<Outcome> RETRIES = RetryPolicy.<Outcome>builder()
-            .handleResultIf(outcome -> outcome != null && outcome.kind() == Outcome.Kind.FAILED)
+    private static final RetryPolicy<AttemptOutcome> RETRIES = RetryPolicy.<AttemptOutcome>builder()
+            .handleResultIf(outcome -> outcome != null && outcome.kind() == AttemptOutcome.Kind.FAILED)
             .withMaxRetries(-1)
             .withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30))
             .withDelayFn(attempts -> Optional.ofNullable(attempts.getLastResult())
-                    .flatMap(Outcome::retryAfter)
+                    .flatMap(AttemptOutcome::retryAfter)
                     .orElse(USE_BACKOFF))
             .build();
 
     private final WebhookRule rule;
-    private final Backlog backlog;
-    private final Transport transport;
+    private final WebhookBacklog backlog;
+    private final WebhookTransport transport;
     private final WebhookMonitor monitor;
     private WebhookProgress progress;
     private boolean isSending;
@@ -54,7 +54,11 @@ final class PartitionSender {
      * @param progress the progress that the previous sender of the partition has committed
      */
     PartitionSender(
-            WebhookRule rule, Backlog backlog, WebhookProgress progress, Transport transport, WebhookMonitor monitor) {
+            WebhookRule rule,
+            WebhookBacklog backlog,
+            WebhookProgress progress,
+            WebhookTransport transport,
+            WebhookMonitor monitor) {
         this.rule = rule;
         this.backlog = backlog;
         this.progress = progress;
@@ -69,17 +73,17 @@ final class PartitionSender {
         sendNext();
     }
 
-    /** See {@link Backlog#continueFrom}. */
+    /** See {@link WebhookBacklog#continueFrom}. */
     synchronized OffsetAndMetadata continueFrom(long position) {
         return new OffsetAndMetadata(backlog.continueFrom(position), backlog.leaderEpoch(), "");
     }
 
-    /** See {@link Backlog#needsRecordsBefore}. */
+    /** See {@link WebhookBacklog#needsRecordsBefore}. */
     synchronized boolean needsRecordsBefore(long offset) {
         return backlog.needsRecordsBefore(offset);
     }
 
-    /** See {@link Backlog#skipTo}. Reports the events that are lost. */
+    /** See {@link WebhookBacklog#skipTo}. Reports the events that are lost. */
     synchronized void skipTo(long offset) {
         long lost = backlog.skipTo(offset);
         if (lost > 0) {
@@ -95,19 +99,19 @@ final class PartitionSender {
             return;
         }
         isSending = true;
-        CompletableFuture<Outcome> outcome = Failsafe.with(RETRIES)
+        CompletableFuture<AttemptOutcome> outcome = Failsafe.with(RETRIES)
                 .with(transport.threads())
-                .getStageAsync((ExecutionContext<Outcome> context) -> attempt(event, context.isFirstAttempt()));
+                .getStageAsync((ExecutionContext<AttemptOutcome> context) -> attempt(event, context.isFirstAttempt()));
         attempts = outcome;
         // The callback is asynchronous because Failsafe holds a lock while it completes its future.
         sent = outcome.thenRunAsync(this::removeFirst, transport.threads());
     }
 
-    private CompletableFuture<Outcome> attempt(ConsumerRecord<byte[], byte[]> event, boolean isFirst) {
+    private CompletableFuture<AttemptOutcome> attempt(ConsumerRecord<byte[], byte[]> event, boolean isFirst) {
         return transport.send(rule, event).thenApply(outcome -> note(outcome, isFirst));
     }
 
-    private synchronized Outcome note(Outcome outcome, boolean isFirstAttempt) {
+    private synchronized AttemptOutcome note(AttemptOutcome outcome, boolean isFirstAttempt) {
         long now = System.currentTimeMillis();
         progress = switch (outcome.kind()) {
             case DELIVERED -> progress.afterDelivery(now);

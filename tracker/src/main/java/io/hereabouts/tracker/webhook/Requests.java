@@ -115,25 +115,25 @@ final class Requests implements AutoCloseable {
     }
 
     /** Makes one attempt to send an event. Blocks only to read files and names. The future never fails. */
-    CompletableFuture<Outcome> post(WebhookRule rule, Event event) {
+    CompletableFuture<AttemptOutcome> post(WebhookRule rule, WebhookEvent event) {
         String body;
         try {
             body = bodyOf(rule, event);
         } catch (JsonProcessingException | RuntimeException e) {
-            return CompletableFuture.completedFuture(Outcome.refused("the template fails: " + e.getMessage()));
+            return CompletableFuture.completedFuture(AttemptOutcome.refused("the template fails: " + e.getMessage()));
         }
         try {
             AnswerListener answer = new AnswerListener();
             request(rule, event.id(), body).send(answer);
             return answer.outcome;
         } catch (Secrets.UnusableException e) {
-            return CompletableFuture.completedFuture(Outcome.failed(String.valueOf(e.getMessage())));
+            return CompletableFuture.completedFuture(AttemptOutcome.failed(String.valueOf(e.getMessage())));
         } catch (WebhookSigningException | RuntimeException e) {
-            return CompletableFuture.completedFuture(Outcome.failed(describe(e)));
+            return CompletableFuture.completedFuture(AttemptOutcome.failed(describe(e)));
         }
     }
 
-    private String bodyOf(WebhookRule rule, Event event) throws JsonProcessingException {
+    private String bodyOf(WebhookRule rule, WebhookEvent event) throws JsonProcessingException {
         if (rule.body().isEmpty()) {
             return event.json();
         }
@@ -192,7 +192,7 @@ final class Requests implements AutoCloseable {
     }
 
     private final class AnswerListener implements Response.Listener {
-        private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        private final CompletableFuture<AttemptOutcome> outcome = new CompletableFuture<>();
         private long bytes;
 
         @Override
@@ -209,8 +209,8 @@ final class Requests implements AutoCloseable {
             Response response = result.getResponse();
             outcome.complete(
                     result.isFailed() && response.getStatus() < 200
-                            ? Outcome.failed(describe(result.getFailure()))
-                            : Outcome.of(
+                            ? AttemptOutcome.failed(describe(result.getFailure()))
+                            : AttemptOutcome.of(
                                     response.getStatus(),
                                     response.getHeaders().get(HttpHeader.RETRY_AFTER),
                                     Instant.now()));

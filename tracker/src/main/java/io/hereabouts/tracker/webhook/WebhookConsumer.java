@@ -63,7 +63,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
     private final WebhookSettings settings;
     private final long since;
     private final Secrets secrets;
-    private final Transport transport;
+    private final WebhookTransport transport;
     private final WebhookMonitor monitor;
     private final TopicReader reader;
     private final Consumer<byte[], byte[]> consumer;
@@ -82,7 +82,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
             StoredWebhook webhook,
             WebhookSettings settings,
             Secrets secrets,
-            Transport transport,
+            WebhookTransport transport,
             WebhookMonitor monitor) {
         this.settings = settings;
         this.since = webhook.since();
@@ -242,8 +242,8 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
     private void startAt(TopicPartition partition, OffsetAndMetadata offset) {
         reader.seek(partition, offset);
         if (!partition.equals(tests)) {
-            Backlog backlog =
-                    new Backlog(offset.offset(), MAX_BYTES / settings.topics().entityPartitions());
+            WebhookBacklog backlog = new WebhookBacklog(
+                    offset.offset(), MAX_BYTES / settings.topics().entityPartitions());
             offset.leaderEpoch().ifPresent(backlog::onLeaderEpoch);
             WebhookProgress progress = WebhookProgress.fromMetadata(offset.metadata());
             senders.put(partition, new PartitionSender(rule, backlog, progress, transport, monitor));

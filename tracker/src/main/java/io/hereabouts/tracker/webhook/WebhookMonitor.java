@@ -25,7 +25,7 @@ final class WebhookMonitor {
     private final String name;
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
-    private final Map<Outcome.Kind, Counter> requests = new EnumMap<>(Outcome.Kind.class);
+    private final Map<AttemptOutcome.Kind, Counter> requests = new EnumMap<>(AttemptOutcome.Kind.class);
     private final Counter lost;
     private volatile WebhookProgress progress = WebhookProgress.NONE;
     private long refusalLoggedAt = System.nanoTime() - REFUSAL_LOG_INTERVAL_NANOS;
@@ -33,7 +33,7 @@ final class WebhookMonitor {
     WebhookMonitor(String name, MeterRegistry registry) {
         this.name = name;
         this.registry = registry;
-        for (Outcome.Kind kind : Outcome.Kind.values()) {
+        for (AttemptOutcome.Kind kind : AttemptOutcome.Kind.values()) {
             String outcome = kind.name().toLowerCase(Locale.ROOT);
             requests.put(
                     kind, registry.counter("hereabouts.tracker.webhook.requests", "webhook", name, "outcome", outcome));
@@ -54,10 +54,10 @@ final class WebhookMonitor {
         return oldestAt == 0 ? 0 : Math.max(0, System.currentTimeMillis() - oldestAt) / 1_000.0;
     }
 
-    synchronized void attempted(Outcome outcome) {
+    synchronized void attempted(AttemptOutcome outcome) {
         Objects.requireNonNull(requests.get(outcome.kind())).increment();
         long now = System.nanoTime();
-        if (outcome.kind() == Outcome.Kind.REFUSED && now - refusalLoggedAt >= REFUSAL_LOG_INTERVAL_NANOS) {
+        if (outcome.kind() == AttemptOutcome.Kind.REFUSED && now - refusalLoggedAt >= REFUSAL_LOG_INTERVAL_NANOS) {
             refusalLoggedAt = now;
             LOG.warn(
                     "Webhook {} has written an event to the Kafka topic dead-letters: {}; logged at most once a minute",

@@ -36,7 +36,7 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
     private final List<CompletableFuture<?>> closing = new ArrayList<>();
 
     /** Null until the first webhook, so that a tracker without webhooks starts no HTTP client. */
-    private @Nullable Transport transport;
+    private @Nullable WebhookTransport transport;
 
     private boolean isClosed;
 
@@ -74,7 +74,7 @@ public final class Webhooks implements HealthCheck, AutoCloseable {
 
     private Running start(StoredWebhook webhook) {
         if (transport == null) {
-            transport = new Transport(settings.kafka(), settings.topics(), secrets, names);
+            transport = new WebhookTransport(settings.kafka(), settings.topics(), secrets, names);
         }
         WebhookMonitor monitor = new WebhookMonitor(webhook.name(), registry);
         try {

@@ -51,7 +51,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class RequestsTest {
 
-    private static final Event EVENT = new Event("9678c6890a074076ad3560d336b5447e", "{\"entity\":\"Straße/7\"}");
+    private static final WebhookEvent EVENT =
+            new WebhookEvent("9678c6890a074076ad3560d336b5447e", "{\"entity\":\"Straße/7\"}");
     private static final EntityNames NO_NAMES = new EntityNames((ids, each) -> {});
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -81,15 +82,15 @@ class RequestsTest {
         receiver.close();
     }
 
-    private Outcome post(String keys) throws Exception {
+    private AttemptOutcome post(String keys) throws Exception {
         return requests.post(Hooks.rule("hook", "events: '#', " + keys), EVENT).get();
     }
 
-    private Outcome postTo(String url) throws Exception {
+    private AttemptOutcome postTo(String url) throws Exception {
         return postTo(requests, url);
     }
 
-    private static Outcome postTo(Requests client, String url) throws Exception {
+    private static AttemptOutcome postTo(Requests client, String url) throws Exception {
         return client.post(Hooks.rule("hook", "events: '#', url: '" + url + "'"), EVENT)
                 .get();
     }
@@ -102,7 +103,8 @@ class RequestsTest {
                 .collect(Collectors.joining("\":0,\"", "{\"entity\":\"van\",\"payload\":{\"", "\":0}}"));
         String keys = "events: '#', body: '{{entity}}', url: '" + receiver.url("/") + "'";
 
-        requests.post(Hooks.rule("hook", keys), new Event(EVENT.id(), json)).get();
+        requests.post(Hooks.rule("hook", keys), new WebhookEvent(EVENT.id(), json))
+                .get();
 
         assertThat(receiver.posts()).extracting(Post::body).containsExactly("van");
     }
@@ -129,7 +131,7 @@ class RequestsTest {
     void shouldPostTheEventWithTheHeadersOfStandardWebhooks() throws Exception {
         long before = Instant.now().getEpochSecond();
 
-        assertThat(postTo(receiver.url("/a%2Fb//c?sig=x%2By&v")).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+        assertThat(postTo(receiver.url("/a%2Fb//c?sig=x%2By&v")).kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
 
         Post post = receiver.posts().get(0);
         assertThat(post.method() + " " + post.uri()).isEqualTo("POST /a%2Fb//c?sig=x%2By&v");
@@ -174,7 +176,7 @@ class RequestsTest {
     @Test
     void shouldSendNothingUnsignedWhileTheSecretIsMissing() throws Exception {
         assertThat(post("url: '" + receiver.url("/") + "', secret-file: missing"))
-                .isEqualTo(Outcome.failed("secret-file missing does not exist in " + directory));
+                .isEqualTo(AttemptOutcome.failed("secret-file missing does not exist in " + directory));
         assertThat(receiver.posts()).isEmpty();
     }
 
@@ -207,10 +209,10 @@ class RequestsTest {
         "500, FAILED",
         "503, FAILED"
     })
-    void shouldGiveUpOnlyOnAPermanentRefusal(int status, Outcome.Kind kind) throws Exception {
+    void shouldGiveUpOnlyOnAPermanentRefusal(int status, AttemptOutcome.Kind kind) throws Exception {
         receiver.answerWith(WebhookReceiver.status(status));
 
-        Outcome outcome = postTo(receiver.url("/"));
+        AttemptOutcome outcome = postTo(receiver.url("/"));
 
         assertThat(outcome.kind()).isEqualTo(kind);
         assertThat(outcome.detail()).startsWith("HTTP " + status + " ");
@@ -221,7 +223,7 @@ class RequestsTest {
             delimiter = '|',
             value = {"120 | 120", "Thu, 1 Jan 1970 00:00:45 GMT | 45", "999999999999 | 3600", "0 |", "-5 |", "soon |"})
     void shouldReadRetryAfter(String header, Long seconds) {
-        assertThat(Outcome.of(429, header, Instant.EPOCH).retryAfter())
+        assertThat(AttemptOutcome.of(429, header, Instant.EPOCH).retryAfter())
                 .isEqualTo(Optional.ofNullable(seconds).map(Duration::ofSeconds));
     }
 
@@ -235,9 +237,9 @@ class RequestsTest {
         });
 
         postTo(receiver.url("/"));
-        Outcome outcome = postTo(receiver.url("/"));
+        AttemptOutcome outcome = postTo(receiver.url("/"));
 
-        assertThat(outcome.kind()).isEqualTo(Outcome.Kind.FAILED);
+        assertThat(outcome.kind()).isEqualTo(AttemptOutcome.Kind.FAILED);
         assertThat(outcome.detail()).contains("redirects are not followed");
         assertThat(outcome.retryAfter()).contains(Duration.ofSeconds(7));
         assertThat(receiver.posts()).hasSize(2).noneMatch(post -> post.headers().containsKey("Cookie"));
@@ -247,7 +249,7 @@ class RequestsTest {
     @Test
     void shouldRefuseALinkLocalAddressWhenItConnects() throws Exception {
         assertThat(postTo("http://2852039166/latest"))
-                .isEqualTo(Outcome.failed("cannot connect: " + RefusedAddresses.REASON));
+                .isEqualTo(AttemptOutcome.failed("cannot connect: " + RefusedAddresses.REASON));
     }
 
     @Test
@@ -270,7 +272,7 @@ class RequestsTest {
             }
         });
 
-        assertThat(postTo(receiver.url("/")).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+        assertThat(postTo(receiver.url("/")).kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
     }
 
     @Test
@@ -280,7 +282,7 @@ class RequestsTest {
         assertThat(postTo(receiver.url("/SECRET")).detail())
                 .matches("the connection has ended without a valid HTTP answer \\(\\w+\\)");
         assertThat(postTo("http://127.0.0.1:" + Ports.free() + "/SECRET"))
-                .isEqualTo(Outcome.failed("cannot connect: Connection refused"));
+                .isEqualTo(AttemptOutcome.failed("cannot connect: Connection refused"));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Requests impatient =
                         new Requests(new Secrets(Optional.empty()), NO_NAMES, threads, Duration.ofMillis(50))) {
@@ -310,7 +312,7 @@ class RequestsTest {
         String url = "https://localhost:" + server.getAddress().getPort() + "/";
         try (Requests trusting = trusting(files)) {
             assertThat(postTo(url).detail()).startsWith("TLS has failed: unable to find valid certification path");
-            assertThat(postTo(trusting, url).kind()).isEqualTo(Outcome.Kind.DELIVERED);
+            assertThat(postTo(trusting, url).kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
             // The certificate does not name this address of the same server.
             assertThat(postTo(trusting, url.replace("localhost", "127.0.0.1")).detail())
                     .startsWith("TLS has failed: No subject alternative");

@@ -2,8 +2,8 @@ package io.hereabouts.field.overlay.mft;
 
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
-import io.hereabouts.field.overlay.Message.Stamp;
+import io.hereabouts.field.overlay.OverlayMessage;
+import io.hereabouts.field.overlay.OverlayMessage.Stamp;
 import io.hereabouts.field.overlay.Protocol;
 import io.hereabouts.model.topic.TopicName;
 import java.util.Collections;
@@ -57,7 +57,7 @@ public final class Mft implements Protocol {
     private final Network network;
     private final Host host;
     private final SpanningTree tree;
-    private final Map<String, Route> routes = new LinkedHashMap<>();
+    private final Map<String, SubscriberRoute> routes = new LinkedHashMap<>();
 
     /**
      * The publications that were recently forwarded or delivered. The set prevents duplicate deliveries, and routing
@@ -95,8 +95,8 @@ public final class Mft implements Protocol {
         tree.tick(now);
         if (now >= refreshAt) {
             refreshAt = now + REFRESH_MILLIS;
-            for (Route route : routes.values()) {
-                if (route.attachment == Route.Attachment.HOST && !route.filters.isEmpty()) {
+            for (SubscriberRoute route : routes.values()) {
+                if (route.attachment == SubscriberRoute.Attachment.HOST && !route.filters.isEmpty()) {
                     route.stamp = Stamp.of(route.stamp.t() + 1);
                     flood(route.toBSub(), id);
                 }
@@ -109,9 +109,11 @@ public final class Mft implements Protocol {
     }
 
     private void limitQueues() {
-        long bytes = routes.values().stream().mapToLong(Route::queuedBytes).sum();
+        long bytes =
+                routes.values().stream().mapToLong(SubscriberRoute::queuedBytes).sum();
         while (bytes > MAX_QUEUED_BYTES) {
-            Route longest = Collections.max(routes.values(), Comparator.comparingLong(Route::queuedBytes));
+            SubscriberRoute longest =
+                    Collections.max(routes.values(), Comparator.comparingLong(SubscriberRoute::queuedBytes));
             bytes -= longest.queuedBytes();
             longest.dequeue();
             bytes += longest.queuedBytes();
@@ -121,13 +123,13 @@ public final class Mft implements Protocol {
 
     @Override
     public void subscribe(String subscriber, Set<Filter> filters) {
-        Route route = route(subscriber);
+        SubscriberRoute route = route(subscriber);
         route.filters.clear();
         route.filters.addAll(filters);
-        boolean takesOver = route.attachment != Route.Attachment.HOST && route.stamp.t() > 0;
+        boolean takesOver = route.attachment != SubscriberRoute.Attachment.HOST && route.stamp.t() > 0;
         route.stamp = Stamp.of(route.stamp.t() + (takesOver ? TAKEOVER_STEP : 1));
         route.next = subscriber;
-        route.attachment = Route.Attachment.HOST;
+        route.attachment = SubscriberRoute.Attachment.HOST;
         // A SUB or UNS would give the newest stamp to a broker that still lacks earlier filters, as after a merge. That
         // broker would then ignore the BSUB that brings those filters, because its stamp is no newer.
         flood(route.toBSub(), id);
@@ -135,44 +137,44 @@ public final class Mft implements Protocol {
     }
 
     @Override
-    public void received(String peer, Message message) {
-        if (message instanceof Message.Heartbeat beat) {
+    public void received(String peer, OverlayMessage message) {
+        if (message instanceof OverlayMessage.Heartbeat beat) {
             tree.heard(peer, beat);
-        } else if (message instanceof Message.Sub sub) {
+        } else if (message instanceof OverlayMessage.Sub sub) {
             update(peer, sub.subscriber(), sub.stamp(), route -> {
                 route.filters.add(sub.filter());
-                return new Message.Sub(
+                return new OverlayMessage.Sub(
                         sub.subscriber(), sub.filter(), sub.stamp().after(1));
             });
-        } else if (message instanceof Message.Uns uns) {
+        } else if (message instanceof OverlayMessage.Uns uns) {
             update(peer, uns.subscriber(), uns.stamp(), route -> {
                 route.filters.remove(uns.filter());
-                return new Message.Uns(
+                return new OverlayMessage.Uns(
                         uns.subscriber(), uns.filter(), uns.stamp().after(1));
             });
-        } else if (message instanceof Message.Mig mig) {
+        } else if (message instanceof OverlayMessage.Mig mig) {
             update(peer, mig.subscriber(), mig.stamp(), route -> {
                 if (peer.equals(mig.subscriber())) {
-                    network.send(peer, new Message.Filters(List.copyOf(route.filters)));
+                    network.send(peer, new OverlayMessage.Filters(List.copyOf(route.filters)));
                 }
-                return new Message.Mig(mig.subscriber(), mig.stamp().after(1));
+                return new OverlayMessage.Mig(mig.subscriber(), mig.stamp().after(1));
             });
-        } else if (message instanceof Message.BSub all) {
+        } else if (message instanceof OverlayMessage.BSub all) {
             update(peer, all.subscriber(), all.stamp(), route -> {
                 route.filters.clear();
                 route.filters.addAll(all.filters());
                 return route.toBSub();
             });
-        } else if (message instanceof Message.BQuery query) {
-            Route route = routes.get(query.subscriber());
+        } else if (message instanceof OverlayMessage.BQuery query) {
+            SubscriberRoute route = routes.get(query.subscriber());
             if (route != null && route.stamp.t() > query.t()) {
                 network.send(peer, route.toBSub());
             }
-        } else if (message instanceof Message.BMig migration) {
+        } else if (message instanceof OverlayMessage.BMig migration) {
             migrated(peer, migration);
-        } else if (message instanceof Message.Pub pub && checkTopicName(pub.publication())) {
+        } else if (message instanceof OverlayMessage.Pub pub && checkTopicName(pub.publication())) {
             forward(pub.publication(), peer);
-        } else if (message instanceof Message.Rep rep && checkTopicName(rep.publication())) {
+        } else if (message instanceof OverlayMessage.Rep rep && checkTopicName(rep.publication())) {
             replay(route(rep.subscriber()), rep.publication(), peer, rep.hops());
         }
     }
@@ -193,13 +195,13 @@ public final class Mft implements Protocol {
      *
      * @param change applies the message to the route, and returns the message for the other neighbors
      */
-    private void update(String from, String subscriber, Stamp stamp, Function<Route, Message> change) {
-        Route route = route(subscriber);
+    private void update(String from, String subscriber, Stamp stamp, Function<SubscriberRoute, OverlayMessage> change) {
+        SubscriberRoute route = route(subscriber);
         if (!stamp.supersedes(route.stamp)) {
             return;
         }
         Set<Filter> before = new HashSet<>(route.filters);
-        boolean wasHere = route.attachment == Route.Attachment.HOST;
+        boolean wasHere = route.attachment == SubscriberRoute.Attachment.HOST;
         route.stamp = stamp;
         route.leadTo(from);
         flood(change.apply(route), from);
@@ -209,7 +211,7 @@ public final class Mft implements Protocol {
         }
     }
 
-    private void flood(Message message, String except) {
+    private void flood(OverlayMessage message, String except) {
         tree.neighbors().stream().filter(peer -> !peer.equals(except)).forEach(peer -> network.send(peer, message));
     }
 
@@ -220,22 +222,22 @@ public final class Mft implements Protocol {
     private void migrate(@Nullable String former, String parent) {
         Map<String, Stamp> children = new LinkedHashMap<>();
         Map<String, Stamp> others = new LinkedHashMap<>();
-        for (Route route : routes.values()) {
-            boolean isBelow = route.attachment != Route.Attachment.NONE || tree.isChild(route.next);
+        for (SubscriberRoute route : routes.values()) {
+            boolean isBelow = route.attachment != SubscriberRoute.Attachment.NONE || tree.isChild(route.next);
             (isBelow ? children : others).put(route.subscriber, route.stamp);
             if (!isBelow && (route.next.equals(former) || route.next.equals(id))) {
                 route.leadTo(parent);
             }
         }
-        network.send(parent, new Message.BMig(id, children, others, 1));
+        network.send(parent, new OverlayMessage.BMig(id, children, others, 1));
         routes.values().forEach(this::flush);
     }
 
-    private void migrated(String from, Message.BMig migration) {
+    private void migrated(String from, OverlayMessage.BMig migration) {
         Map<String, Map<String, Stamp>> byFormerHop = new LinkedHashMap<>();
         migration.children().forEach((subscriber, stamp) -> {
-            Route route = route(subscriber);
-            boolean isHere = route.attachment != Route.Attachment.NONE;
+            SubscriberRoute route = route(subscriber);
+            boolean isHere = route.attachment != SubscriberRoute.Attachment.NONE;
             if (isHere && route.stamp.t() == stamp.t()) {
                 // The BMIG (a broker's migration) wrongly lists a subscriber that is attached here. The brokers on its
                 // path have accepted that, and the stamp's hop count h does not always correct them. This broker
@@ -246,7 +248,7 @@ public final class Mft implements Protocol {
                 network.send(from, route.toBSub());
             } else {
                 if (route.stamp.t() < stamp.t()) {
-                    network.send(from, new Message.BQuery(subscriber, route.stamp.t()));
+                    network.send(from, new OverlayMessage.BQuery(subscriber, route.stamp.t()));
                 }
                 // A subscriber that is attached here keeps its route until the answer to the BQUERY arrives.
                 if (!isHere) {
@@ -259,7 +261,7 @@ public final class Mft implements Protocol {
             }
         });
         migration.others().forEach((subscriber, stamp) -> {
-            Route route = route(subscriber);
+            SubscriberRoute route = route(subscriber);
             // After a network split, each of two brokers would route to the lost subscribers through the other. The
             // leader breaks this loop, and queues their publications.
             if (route.next.equals(from) && tree.leader().equals(id)) {
@@ -268,7 +270,9 @@ public final class Mft implements Protocol {
             if (route.stamp.t() != stamp.t()) {
                 network.send(
                         from,
-                        route.stamp.t() > stamp.t() ? route.toBSub() : new Message.BQuery(subscriber, route.stamp.t()));
+                        route.stamp.t() > stamp.t()
+                                ? route.toBSub()
+                                : new OverlayMessage.BQuery(subscriber, route.stamp.t()));
             }
         });
         if (migration.hops() == 1) {
@@ -283,7 +287,8 @@ public final class Mft implements Protocol {
         }
         byFormerHop.forEach((hop, children) -> {
             if (!hop.equals(from) && tree.isNeighbor(hop)) {
-                network.send(hop, new Message.BMig(migration.broker(), children, Map.of(), migration.hops() + 1));
+                network.send(
+                        hop, new OverlayMessage.BMig(migration.broker(), children, Map.of(), migration.hops() + 1));
             }
         });
         migration.children().keySet().forEach(subscriber -> flush(route(subscriber)));
@@ -301,19 +306,19 @@ public final class Mft implements Protocol {
             return;
         }
         Set<String> hops = new LinkedHashSet<>();
-        for (Route route : routes.values()) {
+        for (SubscriberRoute route : routes.values()) {
             if ((route.next.equals(from) && !from.equals(id)) || !Filter.anyMatches(route.filters, publication)) {
                 continue;
             }
             if (!isReachable(route)) {
                 route.enqueue(publication);
-            } else if (route.attachment != Route.Attachment.HOST) {
+            } else if (route.attachment != SubscriberRoute.Attachment.HOST) {
                 hops.add(route.next);
             } else if (!from.equals(id)) {
                 deliver(route, publication, /* replayed= */ false);
             }
         }
-        hops.forEach(hop -> network.send(hop, new Message.Pub(publication)));
+        hops.forEach(hop -> network.send(hop, new OverlayMessage.Pub(publication)));
     }
 
     @Override
@@ -321,20 +326,20 @@ public final class Mft implements Protocol {
         replay(route(subscriber), publication, id, 0);
     }
 
-    private void replay(Route route, Entry publication, String from, int hops) {
+    private void replay(SubscriberRoute route, Entry publication, String from, int hops) {
         if (!Filter.anyMatches(route.filters, publication)) {
             return;
         }
-        if (route.attachment == Route.Attachment.HOST) {
+        if (route.attachment == SubscriberRoute.Attachment.HOST) {
             deliver(route, publication, /* replayed= */ true);
         } else if (isReachable(route) && !route.next.equals(from) && hops < MAX_HOPS) {
-            network.send(route.next, new Message.Rep(route.subscriber, publication, hops + 1));
+            network.send(route.next, new OverlayMessage.Rep(route.subscriber, publication, hops + 1));
         } else {
             route.enqueue(publication);
         }
     }
 
-    private void deliver(Route route, Entry publication, boolean replayed) {
+    private void deliver(SubscriberRoute route, Entry publication, boolean replayed) {
         if (isFirst(route.subscriber, publication)) {
             host.deliver(route.subscriber, publication, replayed);
         }
@@ -347,34 +352,34 @@ public final class Mft implements Protocol {
         return recent.add(new Id(subscriber, publication.run(), publication.counter()));
     }
 
-    private void flush(Route route) {
+    private void flush(SubscriberRoute route) {
         while (route.queuedBytes() > 0 && isReachable(route)) {
             replay(route, route.dequeue(), id, 0);
         }
     }
 
-    private boolean isReachable(Route route) {
-        return route.attachment != Route.Attachment.NONE || tree.isNeighbor(route.next);
+    private boolean isReachable(SubscriberRoute route) {
+        return route.attachment != SubscriberRoute.Attachment.NONE || tree.isNeighbor(route.next);
     }
 
     @Override
-    public void linkDown(String peer, List<Message> unconfirmed) {
+    public void linkDown(String peer, List<OverlayMessage> unconfirmed) {
         tree.lost(peer);
-        List<Route> behind = routes.values().stream()
-                .filter(route -> route.next.equals(peer) && route.attachment != Route.Attachment.HOST)
+        List<SubscriberRoute> behind = routes.values().stream()
+                .filter(route -> route.next.equals(peer) && route.attachment != SubscriberRoute.Attachment.HOST)
                 .toList();
-        behind.forEach(route -> route.attachment = Route.Attachment.NONE);
-        for (Message message : unconfirmed) {
-            if (message instanceof Message.Rep rep) {
+        behind.forEach(route -> route.attachment = SubscriberRoute.Attachment.NONE);
+        for (OverlayMessage message : unconfirmed) {
+            if (message instanceof OverlayMessage.Rep rep) {
                 replay(rep.subscriber(), rep.publication());
-            } else if (message instanceof Message.Pub pub) {
+            } else if (message instanceof OverlayMessage.Pub pub) {
                 behind.forEach(route -> replay(route, pub.publication(), id, 0));
             }
         }
     }
 
-    private Route route(String subscriber) {
-        return routes.computeIfAbsent(subscriber, Route::new);
+    private SubscriberRoute route(String subscriber) {
+        return routes.computeIfAbsent(subscriber, SubscriberRoute::new);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.hereabouts.field.overlay.mft;
 
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
-import io.hereabouts.field.overlay.Message.Stamp;
+import io.hereabouts.field.overlay.OverlayMessage;
+import io.hereabouts.field.overlay.OverlayMessage.Stamp;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,21 +26,21 @@ public final class MftSubscriber {
      * Returns the MIG message to send after the subscriber has connected to a broker, whether the same as before or
      * another.
      */
-    public Message attach() {
-        return new Message.Mig(id, next());
+    public OverlayMessage attach() {
+        return new OverlayMessage.Mig(id, next());
     }
 
     /**
      * Returns the SUB and UNS messages that make the filters stored by the broker equal to this subscriber's filters.
      */
-    public List<Message> repair(Message.Filters held) {
-        List<Message> repairs = new ArrayList<>();
+    public List<OverlayMessage> repair(OverlayMessage.Filters held) {
+        List<OverlayMessage> repairs = new ArrayList<>();
         filters.stream()
                 .filter(filter -> !held.filters().contains(filter))
-                .forEach(filter -> repairs.add(new Message.Sub(id, filter, next())));
+                .forEach(filter -> repairs.add(new OverlayMessage.Sub(id, filter, next())));
         held.filters().stream()
                 .filter(filter -> !filters.contains(filter))
-                .forEach(filter -> repairs.add(new Message.Uns(id, filter, next())));
+                .forEach(filter -> repairs.add(new OverlayMessage.Uns(id, filter, next())));
         return repairs;
     }
 

@@ -1,6 +1,6 @@
 package io.hereabouts.field.overlay.mft;
 
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.Protocol;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -96,10 +96,10 @@ final class SpanningTree {
         leader = self;
         parent = null;
         deadline = now + PERIOD_MILLIS;
-        network.broadcast(new Message.Heartbeat(self.id, self.rank, rounds.merge(self, 1L, Long::sum), ""));
+        network.broadcast(new OverlayMessage.Heartbeat(self.id, self.rank, rounds.merge(self, 1L, Long::sum), ""));
     }
 
-    void heard(String peer, Message.Heartbeat beat) {
+    void heard(String peer, OverlayMessage.Heartbeat beat) {
         if (beat.parent().equals(self.id)) {
             addChild(peer);
         } else {
@@ -136,7 +136,7 @@ final class SpanningTree {
         candidate = null;
         children.remove(next);
         deadline = now + SILENCE_MILLIS + random.nextLong(PERIOD_MILLIS);
-        network.broadcast(new Message.Heartbeat(leader.id, leader.rank, rounds.getOrDefault(leader, 0L), next));
+        network.broadcast(new OverlayMessage.Heartbeat(leader.id, leader.rank, rounds.getOrDefault(leader, 0L), next));
         if (migrates) {
             listener.migrated(former, next);
         }

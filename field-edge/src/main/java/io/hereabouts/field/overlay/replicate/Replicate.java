@@ -3,7 +3,7 @@ package io.hereabouts.field.overlay.replicate;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.Protocol;
 import io.hereabouts.field.overlay.VersionVector;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class Replicate implements Protocol {
          * The peer's announcement, which is compared with this edge's journal at {@code compareAt}; null if none is
          * pending.
          */
-        Message.@Nullable Announce announced;
+        OverlayMessage.@Nullable Announce announced;
 
         long compareAt;
     }
@@ -154,7 +154,7 @@ public final class Replicate implements Protocol {
                     versions.runs().higher(lastSampled), versions.runs().first());
             sample.advance(lastSampled, versions.get(lastSampled));
         }
-        network.broadcast(new Message.Announce(versions.total(), sample));
+        network.broadcast(new OverlayMessage.Announce(versions.total(), sample));
     }
 
     /**
@@ -162,7 +162,7 @@ public final class Replicate implements Protocol {
      * opens one even if it lacks nothing, so that its next entry can be sent at once.
      */
     private void compare(String peer, Neighbor neighbor) {
-        Message.Announce announced = neighbor.announced;
+        OverlayMessage.Announce announced = neighbor.announced;
         if (announced == null || (now < neighbor.compareAt && !links.isEmpty())) {
             return;
         }
@@ -202,31 +202,31 @@ public final class Replicate implements Protocol {
     private void sendOpen(String peer, Link link, boolean answer) {
         link.activeAt = now;
         link.reportedFull = journal.isFull();
-        network.send(peer, new Message.Open(journal.versions().copy(), link.reportedFull, answer));
+        network.send(peer, new OverlayMessage.Open(journal.versions().copy(), link.reportedFull, answer));
     }
 
     private void close(String peer) {
         links.remove(peer);
-        network.send(peer, new Message.Close());
+        network.send(peer, new OverlayMessage.Close());
     }
 
     @Override
-    public void received(String peer, Message message) {
+    public void received(String peer, OverlayMessage message) {
         Neighbor neighbor = neighbors.computeIfAbsent(peer, none -> new Neighbor());
         neighbor.heardAt = now;
-        if (message instanceof Message.Announce announced && neighbor.announced == null) {
+        if (message instanceof OverlayMessage.Announce announced && neighbor.announced == null) {
             neighbor.announced = announced;
             neighbor.compareAt = now + PERIOD_MILLIS;
-        } else if (message instanceof Message.Open open) {
+        } else if (message instanceof OverlayMessage.Open open) {
             opened(peer, open);
-        } else if (message instanceof Message.Entries entries) {
+        } else if (message instanceof OverlayMessage.Entries entries) {
             take(peer, entries);
-        } else if (message instanceof Message.Close) {
+        } else if (message instanceof OverlayMessage.Close) {
             links.remove(peer);
         }
     }
 
-    private void opened(String peer, Message.Open open) {
+    private void opened(String peer, OverlayMessage.Open open) {
         if (open.answer() && !links.containsKey(peer)) {
             close(peer);
             return;
@@ -240,11 +240,11 @@ public final class Replicate implements Protocol {
         send(peer, link);
     }
 
-    private void take(String peer, Message.Entries entries) {
+    private void take(String peer, OverlayMessage.Entries entries) {
         Link link = links.get(peer);
         boolean missed = false;
         long before = journal.versions().total();
-        for (Message.Item item : entries.items()) {
+        for (OverlayMessage.Item item : entries.items()) {
             Entry entry = item.entry();
             boolean isNew = entry.counter() > journal.versions().get(entry.run());
             missed |= isNew && !take(item);
@@ -269,7 +269,7 @@ public final class Replicate implements Protocol {
         links.forEach(this::send);
     }
 
-    private boolean take(Message.Item item) {
+    private boolean take(OverlayMessage.Item item) {
         Entry entry = item.entry();
         Set<Integer> runs = journal.versions().runs();
         long have = journal.versions().get(entry.run());
@@ -314,7 +314,7 @@ public final class Replicate implements Protocol {
         if (peerVersions == null || link.sending) {
             return;
         }
-        List<Message.Item> items = new ArrayList<>();
+        List<OverlayMessage.Item> items = new ArrayList<>();
         Queue<Journal.Stored> heads = new PriorityQueue<>(Comparator.comparingLong(Journal.Stored::offset));
         for (int run : journal.versions().runs()) {
             if (!link.peerIsFull || !Entry.mustBeUploaded(run)) {
@@ -324,7 +324,7 @@ public final class Replicate implements Protocol {
         for (int bytes = 0; bytes < batchBytes && !heads.isEmpty(); ) {
             Entry entry = heads.remove().entry();
             long previous = peerVersions.get(entry.run());
-            items.add(new Message.Item(
+            items.add(new OverlayMessage.Item(
                     previous,
                     entry.counter() == previous + 1 && !entry.name().isEmpty() ? 0 : journal.deletedUpTo(entry.run()),
                     entry));
@@ -334,7 +334,7 @@ public final class Replicate implements Protocol {
         }
         if (!items.isEmpty()) {
             link.sending = true;
-            network.send(peer, new Message.Entries(items, !heads.isEmpty()));
+            network.send(peer, new OverlayMessage.Entries(items, !heads.isEmpty()));
         }
     }
 
@@ -347,16 +347,16 @@ public final class Replicate implements Protocol {
     }
 
     @Override
-    public void confirmed(String peer, Message message) {
+    public void confirmed(String peer, OverlayMessage message) {
         Link link = links.get(peer);
-        if (link != null && message instanceof Message.Entries) {
+        if (link != null && message instanceof OverlayMessage.Entries) {
             link.sending = false;
             send(peer, link);
         }
     }
 
     @Override
-    public void linkDown(String peer, List<Message> unconfirmed) {
+    public void linkDown(String peer, List<OverlayMessage> unconfirmed) {
         links.remove(peer);
         Neighbor neighbor = neighbors.get(peer);
         if (neighbor != null) {

@@ -1,7 +1,7 @@
 package io.hereabouts.field.overlay.transport;
 
 import io.hereabouts.field.overlay.Codec;
-import io.hereabouts.field.overlay.Message;
+import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -62,10 +62,10 @@ final class Discovery implements AutoCloseable {
      * @param asks true if the sender lists the receiver as a static peer, and asks to be sent the receiver's broadcasts
      *     in return
      */
-    record Datagram(String sender, boolean asks, Message message) {}
+    record Datagram(String sender, boolean asks, OverlayMessage message) {}
 
-    private final Transport.Options options;
-    private final Transport.Listener listener;
+    private final OverlayTransport.Options options;
+    private final OverlayTransport.Listener listener;
     private final DatagramChannel channel;
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
 
@@ -88,7 +88,7 @@ final class Discovery implements AutoCloseable {
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("hereabouts-overlay-send", true));
     private volatile List<InetSocketAddress> staticPeers = List.of();
 
-    Discovery(Transport.Options options, Transport.Listener listener) throws IOException {
+    Discovery(OverlayTransport.Options options, OverlayTransport.Listener listener) throws IOException {
         this.options = options;
         this.listener = listener;
         this.channel = DatagramChannel.open();
@@ -110,7 +110,7 @@ final class Discovery implements AutoCloseable {
         return Optional.ofNullable(addresses.get(peer));
     }
 
-    void broadcast(Message message) {
+    void broadcast(OverlayMessage message) {
         sender.execute(() -> {
             byte[] plain = seal(new Datagram(options.self(), false, message));
             byte[] asks = seal(new Datagram(options.self(), true, message));

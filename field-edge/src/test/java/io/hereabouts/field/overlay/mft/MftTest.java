@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.overlay.Message;
-import io.hereabouts.field.overlay.Message.Stamp;
+import io.hereabouts.field.overlay.OverlayMessage;
+import io.hereabouts.field.overlay.OverlayMessage.Stamp;
 import io.hereabouts.field.overlay.SimulatedGroup;
 import io.hereabouts.field.overlay.SimulatedGroup.Node;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class MftTest {
 
     /** Attaches a subscriber to a broker as a peer, with a subscription to all publications. */
     private static void attach(SimulatedGroup group, String subscriber, String broker) {
-        broker(group, broker).received(subscriber, new Message.Sub(subscriber, ALL, Stamp.of(1)));
+        broker(group, broker).received(subscriber, new OverlayMessage.Sub(subscriber, ALL, Stamp.of(1)));
         group.settle();
     }
 
@@ -51,7 +51,7 @@ class MftTest {
         group.cut(id, from);
         group.link(id, to);
         broker(group, id).linkDown(from, List.of());
-        broker(group, id).received(to, new Message.Heartbeat("b1", 0, 1_000, "b1"));
+        broker(group, id).received(to, new OverlayMessage.Heartbeat("b1", 0, 1_000, "b1"));
     }
 
     private static List<String> wayOfAPublication(SimulatedGroup group, String from) {
@@ -130,7 +130,7 @@ class MftTest {
         group.run(3_000);
         MftSubscriber subscriber = new MftSubscriber("s", Set.of(ALL));
         broker(group, "b1").received("s", subscriber.attach());
-        subscriber.repair(new Message.Filters(List.of())).forEach(sub -> broker(group, "b1")
+        subscriber.repair(new OverlayMessage.Filters(List.of())).forEach(sub -> broker(group, "b1")
                 .received("s", sub));
         group.settle();
         broker(group, "b1").linkDown("s", List.of());
@@ -141,9 +141,9 @@ class MftTest {
         group.settle();
 
         assertThat(group.sent).containsExactly("b2>s Filters", "b2>b1 Mig", "b1>b2 Rep", "b2>s Rep");
-        assertThat(subscriber.repair(new Message.Filters(List.of(ALL, Filter.of("old", "")))))
+        assertThat(subscriber.repair(new OverlayMessage.Filters(List.of(ALL, Filter.of("old", "")))))
                 .singleElement()
-                .isInstanceOf(Message.Uns.class);
+                .isInstanceOf(OverlayMessage.Uns.class);
     }
 
     @Test
@@ -165,7 +165,7 @@ class MftTest {
         broker(group, "b3").subscribe("s", Set.of(early));
         group.run(2_000);
         group.link("b2", "b3");
-        broker(group, "b3").received("b2", new Message.Heartbeat("b1", 0, 1, "b1"));
+        broker(group, "b3").received("b2", new OverlayMessage.Heartbeat("b1", 0, 1, "b1"));
         broker(group, "b3").subscribe("s", Set.of(early, Filter.of("late", "")));
         group.settle();
 

@@ -11,7 +11,7 @@ import java.util.List;
  * Maps each entity id to a <em>code</em>, a small integer, and to the codes of the neighborhoods that contain the
  * entity. Not thread-safe.
  *
- * <p>An open-addressing hash table of (hash, address) points to the entity's {@linkplain EntityRecords record}. The
+ * <p>An open-addressing hash table of (hash, address) points to the entity's {@linkplain EntityPages record}. The
  * record contains the id's bytes, which are compared so that a hash collision never causes a match, followed by the
  * neighborhoods. A lookup therefore costs only two cache misses, regardless of the number of entities and the size of
  * the neighborhoods.
@@ -38,7 +38,7 @@ final class EntityTable {
     /** The address of each entity's record, indexed by code; {@link #NOWHERE} for a code that has been freed. */
     private int[] recordOf = new int[16];
 
-    private EntityRecords records = new EntityRecords();
+    private EntityPages records = new EntityPages();
     private int codes;
     private int live;
     private final IntStack freeCodes = new IntStack();
@@ -137,8 +137,8 @@ final class EntityTable {
                 all[bounds[code]++] = n;
             }
         }
-        EntityRecords ids = records;
-        records = new EntityRecords();
+        EntityPages ids = records;
+        records = new EntityPages();
         Arrays.fill(slots, FREE);
         for (int code = 0; code < codes; code++) {
             int record = recordOf[code];
@@ -155,7 +155,7 @@ final class EntityTable {
     /** Frees the pages in which earlier writes left much waste. Other pages stay, so that no call takes long. */
     void compact() {
         for (int page = records.pageToCompact(); page >= 0; page = records.pageToCompact()) {
-            for (int record = records.first(page); record != EntityRecords.NONE; record = records.next(record)) {
+            for (int record = records.first(page); record != EntityPages.NONE; record = records.next(record)) {
                 int code = records.code(record);
                 if (code < codes && recordOf[code] == record) {
                     moved(code, records.copy(record));

@@ -43,10 +43,10 @@ public final class FilterIndex {
     private final Tombstones tombstones;
     private final SharedInterests shares;
 
-    private final Routes routes = new Routes();
+    private final NeighborhoodRoutes routes = new NeighborhoodRoutes();
     private final NeighborhoodTable neighborhoods = new NeighborhoodTable(routes);
     private final Slices slices = new Slices();
-    private final Interests interests = new Interests(routes);
+    private final UnsharedInterests interests = new UnsharedInterests(routes);
     private final IntStack found = new IntStack();
 
     private final Map<EdgeId, Integer> edgeCodes = new HashMap<>();
@@ -160,9 +160,9 @@ public final class FilterIndex {
         }
         int filter = filters.find(interest.topicFilter());
         if (filter == TopicFilters.UNKNOWN
-                || !interests.renew(neighborhood, Routes.interest(filter, edge), epoch, version)) {
+                || !interests.renew(neighborhood, NeighborhoodRoutes.interest(filter, edge), epoch, version)) {
             int used = filters.use(interest.topicFilter());
-            interests.add(neighborhood, Routes.interest(used, edge), epoch, version);
+            interests.add(neighborhood, NeighborhoodRoutes.interest(used, edge), epoch, version);
         }
         return true;
     }
@@ -184,7 +184,7 @@ public final class FilterIndex {
             return;
         }
         int filter = filters.find(interest.topicFilter());
-        long written = Routes.interest(filter, edge);
+        long written = NeighborhoodRoutes.interest(filter, edge);
         // The packed interest is negative if this index does not know the topic filter or the edge.
         if (neighborhood == NeighborhoodTable.UNKNOWN || written < 0 || !interests.contains(neighborhood, written)) {
             tombstones.remember(interest, epoch, version);
@@ -397,7 +397,7 @@ public final class FilterIndex {
 
     private void addShared(long entity, int count, TopicCache.@Nullable Entry known, Matches out) {
         for (int i = 0; i < count; i++) {
-            if (routes.interest(found.get(i)) == Routes.SHARED) {
+            if (routes.interest(found.get(i)) == NeighborhoodRoutes.SHARED) {
                 shares.addChosen(found.get(i), entity, name, known, out);
             }
         }
@@ -411,13 +411,13 @@ public final class FilterIndex {
     private boolean addInterested(int code, TopicCache.@Nullable Entry known, Matches out) {
         long only = routes.interest(code);
         if (only >= 0) {
-            if (name.matches(known, Routes.filter(only))) {
-                out.addDistinct(Routes.edge(only), routes.handle(code));
+            if (name.matches(known, NeighborhoodRoutes.filter(only))) {
+                out.addDistinct(NeighborhoodRoutes.edge(only), routes.handle(code));
             }
-        } else if (only != Routes.NOBODY) {
+        } else if (only != NeighborhoodRoutes.NOBODY) {
             interests.addMatching(code, name, known, out);
         }
-        return only == Routes.SHARED;
+        return only == NeighborhoodRoutes.SHARED;
     }
 
     /**
@@ -456,7 +456,7 @@ public final class FilterIndex {
     }
 
     private void forgetIfUnused(int neighborhood) {
-        if (!slices.has(neighborhood) && routes.interest(neighborhood) == Routes.NOBODY) {
+        if (!slices.has(neighborhood) && routes.interest(neighborhood) == NeighborhoodRoutes.NOBODY) {
             regions -= neighborhoods.isRegion(neighborhood) ? 1 : 0;
             neighborhoods.remove(neighborhood);
         }

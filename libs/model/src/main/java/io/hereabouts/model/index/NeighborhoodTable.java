@@ -13,7 +13,7 @@ final class NeighborhoodTable {
     static final int UNKNOWN = -1;
 
     /** The table that stores the first half of each id, which is the handle. */
-    private final Routes routes;
+    private final NeighborhoodRoutes routes;
 
     /** The second half of each id, indexed by code. */
     private long[] tails = new long[16];
@@ -26,7 +26,7 @@ final class NeighborhoodTable {
 
     private int size;
 
-    NeighborhoodTable(Routes routes) {
+    NeighborhoodTable(NeighborhoodRoutes routes) {
         this.routes = routes;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A publication goes to one edge of a group. {@link Rendezvous} hashing chooses that edge by the publication's
  * entity, among the live edges, or among all edges if none is alive. Shared interests are stored apart from the
- * unshared {@link Interests}, so that they add no cost to those.
+ * unshared {@link UnsharedInterests}, so that they add no cost to those.
  */
 final class SharedInterests {
 

@@ -27,7 +27,7 @@ class NeighborhoodTableTest {
     @MethodSource(Seeds.FIXED_AND_RANDOM)
     void shouldHoldWhatAMapHolds(long seed) {
         Random random = new Random(seed);
-        NeighborhoodTable table = new NeighborhoodTable(new Routes());
+        NeighborhoodTable table = new NeighborhoodTable(new NeighborhoodRoutes());
         Map<NeighborhoodId, Integer> map = new HashMap<>();
         for (int i = 0; i < 20_000; i++) {
             NeighborhoodId id = id(random.nextInt(IDS));

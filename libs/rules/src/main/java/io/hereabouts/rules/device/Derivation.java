@@ -1,6 +1,6 @@
 package io.hereabouts.rules.device;
 
-import io.hereabouts.edgeapi.admin.DerivedReport;
+import io.hereabouts.edgeapi.DerivedReport;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;

@@ -3,7 +3,7 @@ package io.hereabouts.rules.device;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.hereabouts.edgeapi.admin.SampleMessage;
+import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -1,13 +1,13 @@
 package io.hereabouts.rules.device;
 
-import io.hereabouts.edgeapi.admin.RuleReport;
-import io.hereabouts.edgeapi.subscription.ConstraintParser;
+import io.hereabouts.edgeapi.RuleReport;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.subscription.ConstraintParser;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

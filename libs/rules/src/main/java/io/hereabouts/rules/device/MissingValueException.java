@@ -32,7 +32,9 @@ final class MissingValueException extends Exception {
         return new MissingValueException(reason, /* isRejection= */ true, /* isInvalid= */ false);
     }
 
-    /** Returns a copy of this exception for a value that is wrong, unlike the position 0,0 of a device without a fix. */
+    /**
+     * Returns a copy of this exception for a value that is wrong, unlike the position 0,0 of a device without a fix.
+     */
     MissingValueException asInvalid() {
         return new MissingValueException(reason(), isRejection, /* isInvalid= */ true);
     }

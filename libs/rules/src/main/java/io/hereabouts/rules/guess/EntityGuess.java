@@ -1,9 +1,9 @@
 package io.hereabouts.rules.guess;
 
 import io.hereabouts.rules.device.TopicPattern;
-import io.hereabouts.runtime.table.JsonColumns;
-import io.hereabouts.runtime.table.Names;
-import io.hereabouts.runtime.table.TableSample;
+import io.hereabouts.table.JsonColumns;
+import io.hereabouts.table.Names;
+import io.hereabouts.table.TableSample;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

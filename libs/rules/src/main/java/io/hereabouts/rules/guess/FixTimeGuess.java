@@ -1,9 +1,9 @@
 package io.hereabouts.rules.guess;
 
 import io.hereabouts.model.text.TimeFormat;
-import io.hereabouts.runtime.table.JsonColumns;
-import io.hereabouts.runtime.table.TableSample;
-import io.hereabouts.runtime.table.TimeGuess;
+import io.hereabouts.table.JsonColumns;
+import io.hereabouts.table.TableSample;
+import io.hereabouts.table.TimeGuess;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

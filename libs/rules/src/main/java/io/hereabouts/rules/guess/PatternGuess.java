@@ -1,6 +1,6 @@
 package io.hereabouts.rules.guess;
 
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.Unrecognized;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

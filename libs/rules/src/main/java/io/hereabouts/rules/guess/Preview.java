@@ -1,7 +1,7 @@
 package io.hereabouts.rules.guess;
 
-import io.hereabouts.edgeapi.admin.DerivedReport;
-import io.hereabouts.edgeapi.admin.SampleMessage;
+import io.hereabouts.edgeapi.DerivedReport;
+import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Decimals;

@@ -1,11 +1,11 @@
 package io.hereabouts.rules.guess;
 
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.device.TopicPattern;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
-import io.hereabouts.runtime.table.JsonColumns;
+import io.hereabouts.table.JsonColumns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

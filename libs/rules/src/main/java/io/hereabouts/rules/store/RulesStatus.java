@@ -1,7 +1,7 @@
 package io.hereabouts.rules.store;
 
 import io.hereabouts.rules.webhook.WebhookStatus;
-import io.hereabouts.runtime.kafka.RuleProblem;
+import io.hereabouts.schemas.status.RuleProblem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -11,7 +11,8 @@ import java.util.Optional;
  * One stored version of the document of rules. Immutable.
  *
  * @param number counts the versions from 1
- * @param text the document as its author wrote it. It may be invalid for a process with other limits or another release.
+ * @param text the document as its author wrote it. It may be invalid for a process with other limits or another
+ *     release.
  * @param user the user who has stored the version; empty for an anonymous user
  * @param storedAt the log append time, in epoch milliseconds
  * @param earlierWebhooks the {@link #webhooks} of the previous version

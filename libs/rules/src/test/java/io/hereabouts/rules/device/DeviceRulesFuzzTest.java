@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Fuzzes the publish rules. Either the document is refused, or its rules handle any message in bounded time and memory. */
+/**
+ * Fuzzes the publish rules. Either the document is refused, or its rules handle any message in bounded time and memory.
+ */
 class DeviceRulesFuzzTest {
 
     private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(2), 256L << 20);

@@ -3,8 +3,7 @@ package io.hereabouts.rules.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.edgeapi.admin.RuleReport;
-import io.hereabouts.edgeapi.subscription.Constraint;
+import io.hereabouts.edgeapi.RuleReport;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.Reference;
@@ -13,6 +12,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.subscription.Constraint;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

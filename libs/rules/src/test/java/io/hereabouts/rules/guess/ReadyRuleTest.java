@@ -2,10 +2,10 @@ package io.hereabouts.rules.guess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.edgeapi.admin.DerivedReport;
-import io.hereabouts.edgeapi.admin.RuleReport;
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.DerivedReport;
+import io.hereabouts.edgeapi.RuleReport;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.edgeapi.admin.SampleMessage;
-import io.hereabouts.edgeapi.admin.Unrecognized;
+import io.hereabouts.edgeapi.SampleMessage;
+import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.testkit.data.PublishedData;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.hereabouts.runtime.expansion;
 
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.kafka.EdgeRegistry;
-import io.hereabouts.runtime.kafka.EdgesLog;
+import io.hereabouts.runtime.lease.EdgeRegistry;
+import io.hereabouts.runtime.lease.EdgesLog;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.hereabouts.runtime.expansion;
 
-import io.hereabouts.runtime.kafka.EdgeRegistry.Lease;
-import io.hereabouts.runtime.kafka.EdgesLog;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
+import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -3,6 +3,7 @@ package io.hereabouts.runtime.kafka;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.status.TrackerStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

@@ -12,6 +12,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.runtime.ops.AddressAdvice;
@@ -47,7 +48,18 @@ public final class MqttFailures {
             Mqtt5DisconnectReasonCode.CONNECTION_RATE_EXCEEDED,
             Mqtt5DisconnectReasonCode.QUOTA_EXCEEDED);
 
+    private static final Set<Mqtt5ConnAckReasonCode> PERMANENT_REFUSALS = Set.of(
+            Mqtt5ConnAckReasonCode.BAD_USER_NAME_OR_PASSWORD,
+            Mqtt5ConnAckReasonCode.NOT_AUTHORIZED,
+            Mqtt5ConnAckReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+            Mqtt5ConnAckReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+
     private MqttFailures() {}
+
+    /** Returns whether a broker that has refused a CONNECT with this code would refuse the same CONNECT again. */
+    public static boolean isPermanent(Mqtt5ConnAckReasonCode refusal) {
+        return PERMANENT_REFUSALS.contains(refusal);
+    }
 
     /**
      * Returns whether reconnecting may help. That is the case unless the broker sent a DISCONNECT with a reason code

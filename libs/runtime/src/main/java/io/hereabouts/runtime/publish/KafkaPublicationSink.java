@@ -2,12 +2,10 @@ package io.hereabouts.runtime.publish;
 
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.kafka.EntityPoints;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.OrderedProducer;
-import io.hereabouts.runtime.kafka.ReplayThrottle;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.Started;

@@ -210,8 +210,8 @@ public interface StackSettings {
 
     interface Rules {
         /**
-         * The file that owns the rules of {@code hereabouts up} or of a field edge. If absent, {@code up} uses the rules
-         * that are stored in Kafka, and a field edge has none.
+         * The file that owns the rules of {@code hereabouts up} or of a field edge. If absent, {@code up} uses the
+         * rules that are stored in Kafka, and a field edge has none.
          */
         Optional<Path> file();
     }

@@ -1,6 +1,6 @@
 package io.hereabouts.world.importing;
 
-import io.hereabouts.runtime.table.Gzip;
+import io.hereabouts.table.GzipFiles;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
@@ -32,7 +32,7 @@ public final class CountedFile {
         long total = Files.size(file);
         InputStream raw = new Counting(Files.newInputStream(file), total, progress);
         try {
-            return new BufferedInputStream(new Complete(Gzip.unpacked(raw, BUFFER_BYTES)), BUFFER_BYTES);
+            return new BufferedInputStream(new Complete(GzipFiles.unpacked(raw, BUFFER_BYTES)), BUFFER_BYTES);
         } catch (IOException e) {
             raw.close();
             throw e instanceof EOFException ? truncated(e) : e;

@@ -1,6 +1,6 @@
 package io.hereabouts.world.importing;
 
-import io.hereabouts.runtime.table.CsvReader;
+import io.hereabouts.table.CsvReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

@@ -1,6 +1,6 @@
 package io.hereabouts.world.importing;
 
-import io.hereabouts.runtime.table.CsvReader;
+import io.hereabouts.table.CsvReader;
 import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -37,7 +37,7 @@ final class Relations {
             case OVERLAPS -> candidate.overlaps(reference);
             case COVERS -> candidate.covers(reference);
             case COVERED_BY -> candidate.coveredBy(reference);
-            case DWITHIN -> Metres.within(candidate, reference, r.distance());
+            case DWITHIN -> OracleDistances.within(candidate, reference, r.distance());
             case RELATE -> relate(candidate, reference, r.pattern());
         };
     }

@@ -1,6 +1,6 @@
 package io.hereabouts.world.importing.guess;
 
-import io.hereabouts.runtime.table.TableSample;
+import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CategoryRule;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.RawFeature;

@@ -17,9 +17,9 @@ import static io.hereabouts.world.importing.guess.ImportOption.SEPARATOR;
 import static io.hereabouts.world.importing.guess.ImportOption.WKT;
 
 import io.hereabouts.model.entity.EntityProperties;
-import io.hereabouts.runtime.table.CsvSample;
-import io.hereabouts.runtime.table.Names;
-import io.hereabouts.runtime.table.TableSample;
+import io.hereabouts.table.CsvSample;
+import io.hereabouts.table.Names;
+import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.ImportRules;
 import io.hereabouts.world.importing.ReadProgress;

@@ -1,0 +1,71 @@
+package io.hereabouts.cli.common;
+
+import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cli.launcher.WorldIdentity;
+import io.hereabouts.cli.launcher.WorldSource;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.writing.WorldTarget;
+import java.time.Duration;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Opens the world model for a command, and checks the connection to Kafka first. An unreachable Kafka therefore causes
+ * a clear error within seconds, instead of a long timeout in a Kafka client. Stateless.
+ */
+public final class WorldAccess {
+
+    /** The longest time that a command waits while the world model is read from Kafka. */
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(5);
+
+    private WorldAccess() {}
+
+    /**
+     * Checks that Kafka answers.
+     *
+     * @throws FailedException with the cause and the remedy, if no broker is usable
+     */
+    public static void kafka(StackSettings settings) throws FailedException, InvalidSettingsException {
+        KafkaConnection kafka = Settings.kafka(settings);
+        if (answersQuickly(kafka)) {
+            return;
+        }
+        KafkaDiagnosis diagnosis = KafkaDiagnosis.of(kafka, Settings.topics(settings));
+        if (diagnosis.usableBrokers() == 0) {
+            throw new FailedException(String.join(". ", diagnosis.problems()));
+        }
+    }
+
+    private static boolean answersQuickly(KafkaConnection kafka) {
+        try (KafkaPing ping = new KafkaPing(kafka, "hereabouts-cli")) {
+            return ping.problems().isEmpty();
+        } catch (KafkaException e) {
+            // The client cannot be created if a setting is invalid or no host name resolves.
+            return false;
+        }
+    }
+
+    /** Opens the world model for reading. A world model in PostGIS is read without Kafka. */
+    public static WorldSource world(StackSettings settings, Wiring wiring)
+            throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException {
+        if (settings.world().kind() == StackSettings.Kind.MEMORY) {
+            kafka(settings);
+            WorldIdentity.MEMORY.check(wiring);
+        }
+        return WorldSource.open(settings, wiring, READ_TIMEOUT);
+    }
+
+    /**
+     * Opens the world model for writing. Kafka is needed even with PostGIS, because edges read a copy of the entities
+     * from Kafka.
+     */
+    public static WorldTarget target(StackSettings settings, Wiring wiring)
+            throws FailedException, InvalidSettingsException, WorldUnavailableException {
+        kafka(settings);
+        return wiring.worldTarget();
+    }
+}

@@ -1,0 +1,372 @@
+package io.hereabouts.cli.console;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.cli.common.Findings;
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.Json;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.cli.common.Table;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The command {@code state}, which queries the latest state of entities through the console's HTTP API. It reads all
+ * pages of a result.
+ */
+@Command(
+        name = "state",
+        description = {
+            "Shows the last position and payload of entities.",
+            "Shows the latest state of one entity, or of all entities that the options select. The"
+                    + " command asks the console over HTTP, so a tracker and a console must be running. See"
+                    + " docs/guides/state.md."
+        },
+        footer = {
+            "hereabouts state van/7",
+            "hereabouts state --near 13.4,52.5 --limit 3",
+            "hereabouts state --prefix van/ --filter 'payload.speed > 50'"
+        })
+public final class StateCommand implements Callable<Integer> {
+
+    private static final int DEFAULT_NEAREST = 10;
+    private static final int MAX_PAYLOAD_CHARACTERS = 60;
+
+    /**
+     * The number of entities per request. Even with the longest ids, a request to forget this many entities is within
+     * the console's size limit.
+     */
+    private static final int PAGE_SIZE = 2_000;
+
+    @Mixin
+    private ConsoleClient console;
+
+    @Mixin
+    private Findings findings;
+
+    @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "id of the entity to show")
+    private @Nullable String entity;
+
+    @Option(
+            names = "--within",
+            paramLabel = "FENCE",
+            description = "only entities in this geofence: WKT, GeoJSON, 'CIRCLE (lon lat, meters)', 'ENTITY (id)',"
+                    + " 'ENVELOPE (west, east, north, south)', 'AROUND (id, meters)', 'AROUND (meters)' together"
+                    + " with --near, or the name of a file that contains a geofence")
+    private @Nullable String within;
+
+    @Option(
+            names = "--inside",
+            paramLabel = "SITE",
+            description = "only entities that are inside this geofence of a geofence collection, according to the"
+                    + " tracker's events")
+    private @Nullable String inside;
+
+    @Option(names = "--bbox", paramLabel = "WEST,SOUTH,EAST,NORTH", description = "only entities in this bounding box")
+    private @Nullable String bbox;
+
+    @Option(
+            names = "--near",
+            paramLabel = "LON,LAT",
+            description = "sort the entities by their distance from this point")
+    private @Nullable String near;
+
+    @Option(
+            names = "--neighborhood",
+            paramLabel = "FILE",
+            description = "only entities in the neighborhood that this JSON descriptor defines; - reads standard input")
+    private @Nullable Path neighborhood;
+
+    @Option(
+            names = "--category",
+            paramLabel = "CATEGORY",
+            description = "only entities of this category or its subcategories")
+    private @Nullable String category;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "only entities whose id begins with this text")
+    private @Nullable String prefix;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "SECONDS",
+            description = "only entities whose fix, or else newest payload, is at most this old")
+    private @Nullable String maxAge;
+
+    @Option(
+            names = "--filter",
+            paramLabel = "CEL",
+            description = "only entities whose newest values satisfy this expression, such as 'payload.speed > 50'")
+    private @Nullable String filter;
+
+    @Option(names = "--silent", description = "only entities that a silence rule has reported as silent")
+    private boolean silent;
+
+    @Option(names = "--alarmed", description = "only entities that have a raised alarm")
+    private boolean alarmed;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "show at most this many entities; default: all, or " + DEFAULT_NEAREST + " with --near")
+    private @Nullable Integer limit;
+
+    @Option(names = "--forget", description = "delete the state of the selected entities instead of showing it")
+    private boolean forget;
+
+    @Option(names = "--history", description = "with --forget, also erase the recorded messages, visits and events")
+    private boolean history;
+
+    @Option(
+            names = "--all",
+            description = "confirm that --forget without other options deletes the state of all entities")
+    private boolean all;
+
+    private record Forgotten(long forgotten) {}
+
+    private final Set<String> warned = new HashSet<>();
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, String> selection = selection();
+        boolean selects = !selection.isEmpty() || neighborhood != null;
+        if (entity != null && (selects || limit != null || all)) {
+            throw new InputException("give either an entity id, or options that select entities");
+        }
+        if (limit != null && limit < 1) {
+            throw new InputException("--limit is " + limit + ", expected at least 1");
+        }
+        if (forget && entity == null && !selects && !all) {
+            throw new InputException("--forget needs an entity id, an option that selects entities, or --all");
+        }
+        if (history && !forget) {
+            throw new InputException("--history needs --forget; to read the history, use 'hereabouts history'");
+        }
+        if (entity != null && history) {
+            return erase(entity);
+        }
+        if (entity != null) {
+            JsonNode feature = warn(console.send("GET", "/api/state/" + ConsoleClient.escaped(entity), ""));
+            return forget
+                    ? reportForgotten(forget(List.of(feature)))
+                    : findings.report(feature, details(feature), true);
+        }
+        if (forget && neighborhood == null && limit == null && Set.of("prefix").containsAll(selection.keySet())) {
+            String body = Json.of(Map.of("prefix", selection.getOrDefault("prefix", ""), "history", history));
+            return reportForgotten(warn(console.send("POST", "/api/state/forget", body))
+                    .path("forgotten")
+                    .asInt());
+        }
+        return search(selection);
+    }
+
+    private Map<String, String> selection() throws InputException {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        if (within != null) {
+            parameters.put("within", InputText.geofence("--within", within));
+        }
+        Optional.ofNullable(inside).ifPresent(text -> parameters.put("inside", text));
+        Optional.ofNullable(bbox).ifPresent(text -> parameters.put("bbox", text));
+        Optional.ofNullable(near).ifPresent(text -> parameters.put("near", text));
+        Optional.ofNullable(category).ifPresent(text -> parameters.put("category", text));
+        // An empty prefix, as from an unset shell variable, must not count as a selection, or --forget would delete all
+        // state without --all.
+        Optional.ofNullable(prefix).filter(text -> !text.isEmpty()).ifPresent(text -> parameters.put("prefix", text));
+        Optional.ofNullable(maxAge).ifPresent(text -> parameters.put("max-age", text));
+        Optional.ofNullable(filter).ifPresent(text -> parameters.put("filter", text));
+        if (silent) {
+            parameters.put("silent", "true");
+        }
+        if (alarmed) {
+            parameters.put("alarmed", "true");
+        }
+        return parameters;
+    }
+
+    private int search(Map<String, String> parameters) throws Exception {
+        String descriptor = neighborhood == null ? "" : InputText.read("--neighborhood", neighborhood);
+        int wanted = Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
+        // The features are stored as JSON text, which needs a tenth of the memory of parsed nodes.
+        ArrayNode features = JsonNodeFactory.instance.arrayNode();
+        Table table = new Table().row(columns());
+        int count = 0;
+        JsonNode page;
+        do {
+            parameters.put("limit", String.valueOf(Math.min(PAGE_SIZE, wanted - count)));
+            String url = "/api/state" + ConsoleClient.query(parameters);
+            page = warn(console.send(neighborhood == null ? "GET" : "POST", url, descriptor));
+            List<JsonNode> found = page.path("features").valueStream().toList();
+            count += found.size();
+            if (forget) {
+                forget(found);
+            } else if (findings.isJson()) {
+                found.forEach(feature -> features.addRawValue(new RawValue(feature.toString())));
+            } else {
+                found.forEach(feature -> table.row(cells(feature)));
+            }
+            parameters.put("after", page.path("next").asText());
+        } while (page.hasNonNull("next") && count < wanted);
+        if (forget) {
+            return reportForgotten(count);
+        }
+        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
+        collection.set("features", features);
+        collection.set("behind", page.path("behind"));
+        JsonNode totals = page.path("totals");
+        collection.set("totals", totals);
+        List<String> lines = new ArrayList<>(count == 0 ? List.of() : table.lines());
+        lines.add(Plural.entities(count) + "; " + behind(page));
+        if (totals.path("silent").asInt() > 0 || totals.path("alarmed").asInt() > 0) {
+            lines.add(texts(totals, "of all entities: %s silent, %s with a raised alarm", "silent", "alarmed"));
+        }
+        return findings.report(collection, lines, true);
+    }
+
+    private int forget(List<JsonNode> features) throws Exception {
+        List<String> ids =
+                features.stream().map(feature -> feature.path("id").asText()).toList();
+        if (!ids.isEmpty()) {
+            console.send("POST", "/api/state/forget", Json.of(Map.of("entities", ids, "history", history)));
+        }
+        return ids.size();
+    }
+
+    /** Erases even an unknown entity, because a history can outlast a state that has expired or was forgotten. */
+    private int erase(String id) throws Exception {
+        String path = "/api/state/" + ConsoleClient.escaped(id);
+        boolean isUnknown = console.exchange("GET", path, "", Map.of()).statusCode() == 404;
+        console.send("DELETE", path + "?history=true", "");
+        if (isUnknown) {
+            findings.warn("'" + id + "' has no latest state; if the id is misspelled, nothing is erased");
+        }
+        return reportForgotten(isUnknown ? 0 : 1);
+    }
+
+    private int reportForgotten(int count) {
+        String line = "forgot " + Plural.entities(count) + (history ? ", and asked to erase the history" : "");
+        return findings.report(new Forgotten(count), List.of(line), true);
+    }
+
+    private JsonNode warn(JsonNode answer) {
+        answer.path("warnings")
+                .valueStream()
+                .map(JsonNode::asText)
+                .filter(warned::add)
+                .forEach(findings::warn);
+        return answer;
+    }
+
+    private Object[] columns() {
+        return withDistance(
+                "DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "ALARMS", "LAST PAYLOAD");
+    }
+
+    private Object[] cells(JsonNode feature) {
+        JsonNode properties = feature.path("properties");
+        JsonNode payloads = properties.path("payloads");
+        String payload = payloads.isEmpty() ? "-" : payload(payloads.path(payloads.size() - 1));
+        return withDistance(
+                Math.round(properties.path("distance").asDouble()) + " m",
+                feature.path("id").asText(),
+                place(feature.path("geometry")),
+                properties.path("eventTime").asText("-").replaceFirst("\\.\\d+", ""),
+                joined(properties.path("geofences").findValuesAsText("geofence").stream()),
+                joined(properties.path("silent").valueStream().map(JsonNode::asText)),
+                joined(properties.path("alarms").findValuesAsText("rule").stream()),
+                payload.length() > MAX_PAYLOAD_CHARACTERS
+                        ? payload.substring(0, MAX_PAYLOAD_CHARACTERS) + "…"
+                        : payload);
+    }
+
+    private Object[] withDistance(String distance, String... others) {
+        return Stream.concat(near == null ? Stream.empty() : Stream.of(distance), Stream.of(others))
+                .toArray();
+    }
+
+    private static List<String> details(JsonNode feature) {
+        JsonNode properties = feature.path("properties");
+        String place = place(feature.path("geometry"));
+        if (properties.hasNonNull("accuracy")) {
+            place += " ± " + properties.path("accuracy").asText() + " m";
+        }
+        if (properties.hasNonNull("fixTime")) {
+            place += " at " + properties.path("fixTime").asText();
+        } else if (feature.hasNonNull("geometry")) {
+            place += " in the world model";
+        }
+        Table table = new Table()
+                .row("entity", feature.path("id").asText())
+                .row("place", place)
+                .row("last heard", properties.path("lastHeard").asText("never"));
+        properties.path("categories").forEach(each -> table.row("category", each.asText()));
+        properties.path("silent").forEach(each -> table.row("silent", each.asText()));
+        for (JsonNode each : properties.path("alarms")) {
+            String format = each.hasNonNull("geofence") ? "%s at %s since %s" : "%1$s since %3$s";
+            table.row("alarm", texts(each, format, "rule", "geofence", "since"));
+        }
+        for (JsonNode each : properties.path("geofences")) {
+            table.row("geofence", texts(each, "%s of %s since %s", "geofence", "collection", "since"));
+        }
+        for (JsonNode each : properties.path("payloads")) {
+            table.row("payload", texts(each, "%s at %s: ", "topic", "time") + payload(each));
+        }
+        if (properties.path("payloads").isNull()) {
+            table.row("payload", "(not in the console's memory)");
+        }
+        return table.row("state", behind(feature)).lines();
+    }
+
+    private static String texts(JsonNode object, String format, String... fields) {
+        return String.format(
+                format,
+                Stream.of(fields).map(field -> object.path(field).asText()).toArray());
+    }
+
+    private static String place(JsonNode geometry) {
+        String type = geometry.path("type").asText("-");
+        return type.equals("Point")
+                ? geometry.at("/coordinates/0").asText() + ","
+                        + geometry.at("/coordinates/1").asText()
+                : type;
+    }
+
+    /** Returns the text for an object with the members {@code encoding} and {@code payload}. */
+    static String payload(JsonNode last) {
+        JsonNode payload = last.path("payload");
+        return switch (last.path("encoding").asText()) {
+            case "json" -> payload.toString();
+            case "base64" -> "(Base64) " + payload.asText();
+            case "omitted" -> "(too large)";
+            default -> payload.asText();
+        };
+    }
+
+    private static String joined(Stream<String> texts) {
+        String joined = texts.distinct().collect(Collectors.joining(","));
+        return joined.isEmpty() ? "-" : joined;
+    }
+
+    private static String behind(JsonNode answer) {
+        JsonNode records = answer.at("/behind/records");
+        return records.isNumber()
+                ? Plural.of(records.asLong(), "record", "records") + " behind"
+                : "an unknown number of records behind";
+    }
+}

@@ -1,0 +1,67 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A valid row, converted into the values of a publication.
+ *
+ * @param eventTime milliseconds since 1970-01-01T00:00Z
+ * @param file the index of the row's file among the replayed files, starting at 0
+ * @param line the line number in that file, starting at 1
+ * @param publicationId 32 hexadecimal digits, from {@link PublicationIds}
+ * @param location the row's position, which is 0,0 if the device had no fix; null if the row has none
+ * @param accuracy the accuracy of the position in meters; 0 if it is unknown
+ */
+record ReplayedReading(
+        long eventTime,
+        int file,
+        long line,
+        EntityId entity,
+        TopicName topic,
+        String publicationId,
+        String payload,
+        @Nullable Location location,
+        float accuracy) {
+
+    /** Orders by event time. Readings with the same time are ordered by file, and then by line number. */
+    static final Comparator<ReplayedReading> BY_TIME = Comparator.comparingLong(ReplayedReading::eventTime)
+            .thenComparingInt(ReplayedReading::file)
+            .thenComparingLong(ReplayedReading::line);
+
+    Publication publication(RowMapping mapping, String publisher, List<UserProperty> properties) {
+        return new Publication(
+                topic.value(),
+                location == null || location.isNoFix()
+                        ? null
+                        : new LonLat(location.lon(), location.lat(), accuracy, /* shown= */ true, null),
+                null,
+                publicationId,
+                publisher,
+                "",
+                mapping.qos(),
+                false,
+                eventTime,
+                null,
+                1,
+                "application/json",
+                null,
+                null,
+                properties,
+                ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns whether the row's position is 0,0. Its publication then has no location. */
+    boolean isNoFix() {
+        return location != null && location.isNoFix();
+    }
+}

@@ -1,0 +1,119 @@
+package io.hereabouts.connectors.sink;
+
+import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.UserTopic;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Kafka topic that a sink writes to. This class chooses record timestamps that the Kafka topic accepts, and warns
+ * if its retention would delete a record at once. Not thread-safe.
+ */
+final class TargetTopic {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TargetTopic.class);
+
+    private final String name;
+    private final long acceptedAge;
+    private final long retainedAge;
+    private boolean warned;
+
+    /**
+     * Creates the target from the configuration of the Kafka topic.
+     *
+     * @param settings the configuration of the Kafka topic; a missing entry means that there is no limit
+     */
+    TargetTopic(String name, Map<String, String> settings) {
+        this.name = name;
+        this.acceptedAge = millis(settings, TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
+        boolean expires = "CreateTime".equals(settings.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))
+                && settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                        .contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        this.retainedAge = expires ? millis(settings, TopicConfig.RETENTION_MS_CONFIG) : Long.MAX_VALUE;
+    }
+
+    private static long millis(Map<String, String> settings, String key) {
+        long millis = Long.parseLong(settings.getOrDefault(key, "-1"));
+        return millis < 0 ? Long.MAX_VALUE : millis;
+    }
+
+    /**
+     * Checks the user's Kafka topic, creates it if the user has asked for that, and reads its configuration.
+     *
+     * @throws ConnectorException if the Kafka topic is missing and must not be created, or if a running source reads
+     *     it, which would create a loop
+     */
+    static TargetTopic open(UserTopic topic, KafkaConnection kafka, TopicCatalogue topics)
+            throws ConnectorException, InterruptedException {
+        try (Admin admin = Admin.create(kafka.base("hereabouts-sink"))) {
+            refuseLoop(admin, topics, topic.name());
+            boolean created = topic.require(kafka, topics);
+            return new TargetTopic(topic.name(), created ? Map.of() : settings(admin, topic.name()));
+        } catch (ExecutionException e) {
+            throw topic.unusable(e);
+        }
+    }
+
+    private static void refuseLoop(Admin admin, TopicCatalogue topics, String name)
+            throws ConnectorException, InterruptedException, ExecutionException {
+        for (GroupListing group : admin.listGroups().valid().get()) {
+            if (group.groupId().startsWith(topics.sourceGroups(name))
+                    && group.groupState().orElse(GroupState.EMPTY) != GroupState.EMPTY) {
+                throw new ConnectorException(
+                        "Kafka topic " + name + " is the input of a running source (consumer group " + group.groupId()
+                                + "), so the sink would write to its own input; choose another --to");
+            }
+        }
+    }
+
+    /**
+     * Returns the configuration of a Kafka topic. Returns an empty map if the sink is not authorized to read the
+     * configuration, because a sink needs only the permission to write.
+     */
+    private static Map<String, String> settings(Admin admin, String name)
+            throws InterruptedException, ExecutionException {
+        try {
+            return TopicAdmin.settingsOf(admin, name);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                return Map.of();
+            }
+            throw e;
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    /**
+     * Returns the timestamp for a record: the event time, or {@code now} if Kafka might reject the event time as
+     * negative, too old or in the future. Logs one warning if event times are older than the retention of the Kafka
+     * topic. All times are epoch milliseconds.
+     */
+    long timestamp(long eventTime, long now) {
+        if (eventTime < 0 || eventTime > now || now - eventTime >= acceptedAge) {
+            return now;
+        }
+        if (now - eventTime > retainedAge && !warned) {
+            warned = true;
+            LOG.warn(
+                    "Event time {} is older than retention.ms of Kafka topic {}, which may delete it at once;"
+                            + " raise it, or set message.timestamp.type=LogAppendTime",
+                    Instant.ofEpochMilli(eventTime),
+                    name);
+        }
+        return eventTime;
+    }
+}

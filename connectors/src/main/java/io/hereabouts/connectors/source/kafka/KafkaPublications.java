@@ -1,0 +1,47 @@
+package io.hereabouts.connectors.source.kafka;
+
+import io.hereabouts.connectors.replay.kafka.EntityCheckingSink;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.publish.KafkaPublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the producers with which a source writes to the Kafka topic {@code publications}. They compare the published
+ * entity ids with the world model, until one of them has completed that check. Not thread-safe.
+ */
+final class KafkaPublications implements BatchPublisher.Opener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaPublications.class);
+
+    private final KafkaConnection kafka;
+    private final TopicCatalogue topics;
+    private final List<Category> located;
+    private @Nullable EntityCheckingSink checking;
+
+    KafkaPublications(StackSettings settings) throws InvalidSettingsException {
+        this.kafka = Settings.kafka(settings);
+        this.topics = Settings.topics(settings);
+        this.located = settings.edge().locateEntities().orElse(List.of());
+    }
+
+    @Override
+    public PublicationSink open() throws SinkFailedException, InterruptedException {
+        PublicationSink sink = KafkaPublicationSink.open(kafka, topics, located);
+        if (checking != null && checking.isCheckComplete()) {
+            return sink;
+        }
+        checking = new EntityCheckingSink(
+                sink, kafka, topics, warning -> LOG.warn("The source may have a wrong mapping: {}", warning));
+        return checking;
+    }
+}

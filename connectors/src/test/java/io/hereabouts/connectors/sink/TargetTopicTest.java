@@ -1,0 +1,25 @@
+package io.hereabouts.connectors.sink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TargetTopicTest {
+
+    /** If the event time were kept as the timestamp, Kafka would reject the record, and with it the whole batch. */
+    @ParameterizedTest
+    @CsvSource({
+        "9500, 1000, 9500",
+        "8000, 1000, 10000",
+        "0, 9223372036854775807, 0",
+        "-1, 9223372036854775807, 10000",
+        "10001, 1000, 10000"
+    })
+    void shouldTakeThePresentForAnEventTimeThatKafkaRefuses(long eventTime, String acceptedAge, long timestamp) {
+        TargetTopic topic = new TargetTopic("t", Map.of("message.timestamp.before.max.ms", acceptedAge));
+
+        assertThat(topic.timestamp(eventTime, 10_000)).isEqualTo(timestamp);
+    }
+}

@@ -1,0 +1,86 @@
+package io.hereabouts.connectors.source.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Decodes values with a {@link RegistryClient} and a small HTTP server as the schema registry. */
+class ValueDecoderTest {
+
+    private static final byte[] NUMBER_21 = {0, 0, 0, 0, 7, 42};
+    private static final String INT_SCHEMA = "{\"schema\": \"\\\"int\\\"\"}";
+
+    private record Answer(int status, String body) {}
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile Answer answer = new Answer(200, INT_SCHEMA);
+    private HttpServer registry;
+    private ValueDecoder decoder;
+
+    @BeforeEach
+    void start() throws IOException {
+        registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        registry.createContext("/", exchange -> {
+            requests.add(exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(answer.status, 0);
+            exchange.getResponseBody().write(answer.body.getBytes(UTF_8));
+            exchange.close();
+        });
+        registry.start();
+        decoder = new ValueDecoder(RegistryClient.at(
+                "http://me:secret@127.0.0.1:" + registry.getAddress().getPort()));
+    }
+
+    @AfterEach
+    void stop() {
+        registry.stop(0);
+    }
+
+    @Test
+    void shouldFetchASchemaOnceAndNoneForJson() throws Exception {
+        assertThat(decoder.json("{}".getBytes(UTF_8))).asString(UTF_8).isEqualTo("{}");
+        assertThat(decoder.json(NUMBER_21)).asString(UTF_8).isEqualTo("21");
+        assertThatThrownBy(() -> decoder.json(Arrays.copyOf(NUMBER_21, 5))).isInstanceOf(UndecodableException.class);
+
+        assertThat(requests).containsExactly("/schemas/ids/7 Basic bWU6c2VjcmV0");
+    }
+
+    @Test
+    void shouldNotBlameTheRecordForAnOutageOfTheRegistry() throws Exception {
+        answer = new Answer(503, "down");
+        assertThatThrownBy(() -> decoder.json(NUMBER_21))
+                .isInstanceOf(ConnectorException.class)
+                .hasMessageNotContaining("secret");
+
+        answer = new Answer(200, INT_SCHEMA);
+        assertThat(decoder.json(NUMBER_21)).asString(UTF_8).isEqualTo("21");
+    }
+
+    @Test
+    void shouldRefuseAnUnknownSchemaAndProtobuf() {
+        answer = new Answer(404, "{\"error_code\": 40403}");
+        assertThatThrownBy(() -> decoder.json(NUMBER_21))
+                .isInstanceOf(UndecodableException.class)
+                .hasMessageContaining("no schema id 7");
+
+        answer = new Answer(200, "{\"schemaType\": \"PROTOBUF\"}");
+        assertThatThrownBy(() -> decoder.json(NUMBER_21))
+                .isInstanceOf(UndecodableException.class)
+                .hasMessageContaining("is PROTOBUF");
+    }
+}

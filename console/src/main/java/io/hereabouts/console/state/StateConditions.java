@@ -1,0 +1,157 @@
+package io.hereabouts.console.state;
+
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.expression.ContentFilter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+
+/**
+ * The conditions of a query of the latest state. An entity must meet all of them, and a null condition accepts every
+ * entity. Not thread-safe.
+ *
+ * @param members the sorted ids of the entities in a neighborhood
+ * @param prefix the text that the entity id must begin with
+ * @param inside a geofence of a geofence collection; the tracker must have seen the entity enter it, and not exit
+ * @param notBefore the minimum of the entity's {@link StateRow#eventTime}, in epoch milliseconds
+ * @param filter a content filter that must be true for the newest values in the entity's last payloads
+ */
+record StateConditions(
+        List<SearchArea> areas,
+        @Nullable List<EntityId> members,
+        String prefix,
+        @Nullable Category category,
+        @Nullable EntityId inside,
+        long notBefore,
+        StatusFilter status,
+        @Nullable Filter filter) {
+
+    static final StateConditions ALL =
+            new StateConditions(List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, null);
+
+    /**
+     * The work steps charged for testing one entity. The number need not be exact, because a query's budget is only a
+     * deadline, which is checked at each charge.
+     */
+    private static final int STEPS_PER_TEST = 10;
+
+    /**
+     * A content filter that is evaluated on an entity's last payloads. The state does not store user properties, so the
+     * CEL variable {@code properties} contains the entity's properties from the world model instead.
+     *
+     * <p>The payloads are {@linkplain NewestValues merged}, so the newest value of a field decides. A payload is left
+     * out of the merge if its topic name alone makes the expression false. {@code topic == 'a' && payload.value > 20}
+     * therefore tests the value on {@code a}, even if another topic name has a newer one.
+     */
+    static final class Filter {
+
+        private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
+
+        private final ContentFilter expression;
+        private final boolean seesProperties;
+        private boolean hasSucceeded;
+        private @Nullable Failure firstFailure;
+
+        private record Failure(String entity, ContentFilter.Input input) {}
+
+        /**
+         * Creates the filter for one query.
+         *
+         * @param seesProperties false if the caller may not read the world model; {@code properties} is then empty
+         */
+        Filter(ContentFilter expression, boolean seesProperties) {
+            this.expression = expression;
+            this.seesProperties = seesProperties;
+        }
+
+        boolean passes(StateRow entity) {
+            PhysicalEntity physical = entity.physical();
+            Map<String, String> properties = physical == null || !seesProperties
+                    ? Map.of()
+                    : physical.properties().values();
+            List<StatePayload> payloads = entity.payloads()
+                    .read()
+                    .filter(all -> !all.isEmpty())
+                    .orElseGet(() -> List.of(new StatePayload("", 0L, null)));
+            Function<StatePayload, ContentFilter.Input> input = each -> new ContentFilter.Input(
+                    each.getTopic(),
+                    entity.id(),
+                    properties,
+                    Objects.requireNonNullElse(each.getPayload(), NO_PAYLOAD));
+            List<StatePayload> relevant = new ArrayList<>();
+            for (StatePayload each : payloads) {
+                ContentFilter.Verdict byTopic = expression.readsTopic()
+                        ? input.apply(new StatePayload(each.getTopic(), 0L, null))
+                                .test(expression)
+                        : ContentFilter.Verdict.FAILED;
+                if (byTopic == ContentFilter.Verdict.FAILED) {
+                    relevant.add(each);
+                } else if (byTopic == ContentFilter.Verdict.TRUE) {
+                    hasSucceeded = true;
+                    return true;
+                }
+            }
+            hasSucceeded |= relevant.isEmpty();
+            return NewestValues.of(relevant).stream().map(input).anyMatch(each -> passes(entity.id(), each));
+        }
+
+        private boolean passes(String entity, ContentFilter.Input input) {
+            ContentFilter.Verdict verdict = input.test(expression);
+            if (verdict != ContentFilter.Verdict.FAILED) {
+                hasSucceeded = true;
+            } else if (firstFailure == null) {
+                firstFailure = new Failure(entity, input);
+            }
+            return verdict == ContentFilter.Verdict.TRUE;
+        }
+
+        /** Returns a warning if every evaluation so far has failed, which usually means that a field is misspelled. */
+        Optional<String> warning() {
+            if (hasSucceeded || firstFailure == null) {
+                return Optional.empty();
+            }
+            String operands = firstFailure.input().describeOperands(expression);
+            return Optional.of("the filter cannot be evaluated for any entity"
+                    + (operands.isEmpty() ? "" : "; for " + firstFailure.entity() + ", " + operands));
+        }
+    }
+
+    /**
+     * Returns whether an entity inside this box, in degrees, could match the spatial conditions. False is certain, but
+     * true may be a false positive.
+     */
+    boolean mayMatchInside(Envelope box) {
+        return areas.stream().allMatch(area -> area.mayMatchInside(box));
+    }
+
+    /**
+     * Returns whether the entity meets all conditions.
+     *
+     * @throws TooComplexException if the budget is exceeded
+     */
+    boolean contains(StateRow entity, WorkBudget budget) {
+        budget.spend(STEPS_PER_TEST);
+        PhysicalEntity physical = entity.physical();
+        return entity.eventTime() >= notBefore
+                && status.accepts(entity)
+                && entity.id().startsWith(prefix)
+                && (category == null || (physical != null && physical.isA(category)))
+                && (inside == null
+                        || entity.geofences().stream()
+                                .anyMatch(each -> each.geofence().equals(inside.value())))
+                && (members == null || Collections.binarySearch(members, EntityId.of(entity.id())) >= 0)
+                && areas.stream().allMatch(area -> area.contains(entity, budget))
+                && (filter == null || filter.passes(entity));
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Authenticates MQTT clients and HTTP callers by the security file, and gives them their grants. Start reading at
- * {@link io.hereabouts.edgeapi.security.AccessControl}.
- */
-@NullMarked
-package io.hereabouts.edgeapi.security;
-
-import org.jspecify.annotations.NullMarked;

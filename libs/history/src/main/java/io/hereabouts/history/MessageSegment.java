@@ -1,0 +1,90 @@
+package io.hereabouts.history;
+
+import io.hereabouts.model.event.MessageTime;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.history.HistoryRule;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A table of messages that expire together, because they arrived on the same day and match the same rules. Immutable.
+ *
+ * @param filters the topic filters that the messages have matched
+ * @param first the earliest event time in the table
+ * @param last the latest event time in the table
+ */
+record MessageSegment(
+        long id, List<TopicFilter> filters, boolean replayed, Instant first, Instant last, Instant lastArrived) {
+
+    /**
+     * Selects the segment of a message. Replayed messages have segments of their own, so that a segment of live
+     * messages covers few event times, and most queries can skip it.
+     *
+     * @param day the first day of arrival, in days since 1970 in UTC
+     */
+    record Key(long day, List<HistoryRule> rules, boolean replayed) {
+
+        /** A rule that keeps more days than this has segments of several days, because each table slows the views. */
+        private static final int MAX_SEGMENTS = 100;
+
+        private static final long SECONDS_PER_DAY = Duration.ofDays(1).toSeconds();
+
+        static Key of(List<HistoryRule> rules, Instant arrived, boolean replayed) {
+            int days = 1;
+            for (HistoryRule rule : rules) {
+                days = Math.max(days, (rule.keepDays() + MAX_SEGMENTS - 1) / MAX_SEGMENTS);
+            }
+            return new Key(arrived.getEpochSecond() / SECONDS_PER_DAY / days * days, rules, replayed);
+        }
+
+        String filters() {
+            return rules.stream().map(rule -> rule.topic().value()).sorted().collect(Collectors.joining("\n"));
+        }
+
+        /** Returns a text that identifies the segment, and that orders segments by their day. */
+        String name() {
+            return LocalDate.ofEpochDay(day) + (replayed ? " replayed " : " live ") + Sha256.shortHex(filters());
+        }
+    }
+
+    /** Returns the segments that may have messages with these event times, ordered by their earliest event time. */
+    static List<MessageSegment> during(Sql sql, TimeRange range) throws SQLException {
+        return sql.list(
+                new Select("id, topic_filters, replayed, first_time, last_time, last_arrived", "segments")
+                        .where("last_time >= ? AND first_time < ?", range.from(), range.to())
+                        .then("ORDER BY first_time"),
+                row -> new MessageSegment(
+                        row.getLong(1),
+                        row.getString(2).lines().map(TopicFilter::parse).toList(),
+                        row.getBoolean(3),
+                        sql.time(row, 4),
+                        sql.time(row, 5),
+                        sql.time(row, 6)));
+    }
+
+    static String table(long id) {
+        return "messages_" + id;
+    }
+
+    String table() {
+        return table(id);
+    }
+
+    /**
+     * Returns false if this segment certainly has no duplicate of the message. A live reading cannot have arrived
+     * before its time. Without that test, one replayed row that is dated ahead costs a search for each live message.
+     */
+    boolean mayContain(Change.Message message) {
+        boolean isNewer = !message.segment().replayed()
+                && MessageTime.isAhead(message.time().toEpochMilli(), lastArrived.toEpochMilli());
+        return !isNewer
+                && !message.time().isBefore(first)
+                && !message.time().isAfter(last)
+                && filters.get(0).matches(message.topic());
+    }
+}

@@ -1,0 +1,113 @@
+package io.hereabouts.runtime.publish;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locations of the point entities in the categories of the setting {@code edge.locate-entities}, read from the
+ * Kafka topic {@code entities}. A publication about such an entity gets the entity's location if it has no location of
+ * its own. Thread-safe.
+ */
+public final class EntityPoints {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EntityPoints.class);
+
+    /** The value of {@code edge.locate-entities} that selects every category. */
+    private static final Category ALL = Category.of("*");
+
+    private final List<Category> categories;
+    private final Map<String, Location> points = new ConcurrentHashMap<>();
+
+    /**
+     * Creates an empty table, which is filled by {@link #load} or {@link #apply}.
+     *
+     * @param categories the value of {@code edge.locate-entities}, in which {@code *} selects all categories
+     */
+    public EntityPoints(List<Category> categories) {
+        this.categories = List.copyOf(categories);
+    }
+
+    /**
+     * Reads the Kafka topic {@code entities} to its end. If there are no categories, Kafka is not contacted.
+     *
+     * @return a follower that keeps the locations up to date, which the caller must start and close; empty if there are
+     *     no categories
+     */
+    public Optional<TopicFollower> load(KafkaConnection kafka, TopicCatalogue topics, String clientId) {
+        if (categories.isEmpty()) {
+            return Optional.empty();
+        }
+        TopicReader reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer(clientId)));
+        try {
+            reader.assign(topics.entities()).readToEnd(this::apply);
+        } catch (RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+        return Optional.of(TopicFollower.of(reader, this::apply));
+    }
+
+    /** Returns the location of an entity, or null unless the entity is a point in one of the selected categories. */
+    public @Nullable Location of(String entity) {
+        return points.get(entity);
+    }
+
+    /**
+     * Returns a copy of the publication with the location of its entity. Returns the publication unchanged if it
+     * already has a location, or if this table has no location for the entity.
+     */
+    public Publication locate(String entity, Publication publication) {
+        Location point = publication.getLocation() == null ? of(entity) : null;
+        return point == null
+                ? publication
+                : Publication.newBuilder(publication)
+                        .setLocation(new ReportedLocation(point).toRecord(/* shown= */ false))
+                        .build();
+    }
+
+    /**
+     * Applies a record of the Kafka topic {@code entities}. The caller must pass only committed records, in the order
+     * of their partition.
+     */
+    public void apply(ConsumerRecord<byte[], byte[]> record) {
+        points.compute(
+                new String(record.key(), StandardCharsets.UTF_8),
+                (id, before) -> record.value() == null ? null : point(id, record.value()));
+    }
+
+    private @Nullable Location point(String id, byte[] value) {
+        try {
+            Entity entity = Framing.decode(value, Entity.class);
+            List<Double> point = entity.getPoint();
+            return point.size() == 2
+                            && entity.getCategories().stream().map(Category::of).anyMatch(this::isWanted)
+                    ? new Location(point.get(0), point.get(1))
+                    : null;
+        } catch (UndecodableException | IllegalArgumentException e) {
+            LOG.warn("Treating entity {} as having no point: {}", id, e.getMessage());
+            return null;
+        }
+    }
+
+    private boolean isWanted(Category category) {
+        return categories.stream().anyMatch(wanted -> wanted.equals(ALL) || wanted.selects(category));
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Reads tables, and guesses their format and the meaning of their columns from their first rows. Imports of the world
- * model, replays and guessed publish rules share these guesses, so that all give an entity the same id. Start reading
- * at {@link io.hereabouts.runtime.table.TableSample} for the guesses, and at {@code CsvReader}.
- */
-@NullMarked
-package io.hereabouts.runtime.table;
-
-import org.jspecify.annotations.NullMarked;

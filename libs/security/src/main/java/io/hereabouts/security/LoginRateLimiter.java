@@ -1,0 +1,42 @@
+package io.hereabouts.security;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Rate-limits failed logins by a key, such as an address. A key may fail a number of times in a burst, and once in each
+ * interval after that. Remembers the last {@value #MAX_KEYS} keys. Time is an argument in milliseconds. Thread-safe.
+ */
+final class LoginRateLimiter {
+
+    static final int MAX_KEYS = 10_000;
+
+    private final int burst;
+    private final long intervalMillis;
+
+    /** The time at which each key has its whole burst again. */
+    private final Map<String, Long> refilledAt = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+            return size() > MAX_KEYS;
+        }
+    };
+
+    LoginRateLimiter(int burst, Duration interval) {
+        this.burst = burst;
+        this.intervalMillis = interval.toMillis();
+    }
+
+    synchronized boolean isLimited(String key, long now) {
+        return millisUntilRefilled(key, now) > (burst - 1) * intervalMillis;
+    }
+
+    synchronized void failed(String key, long now) {
+        refilledAt.put(key, now + Math.min(millisUntilRefilled(key, now) + intervalMillis, burst * intervalMillis));
+    }
+
+    private long millisUntilRefilled(String key, long now) {
+        return Math.max(0, refilledAt.getOrDefault(key, now) - now);
+    }
+}

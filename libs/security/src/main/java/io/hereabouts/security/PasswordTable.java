@@ -1,0 +1,101 @@
+package io.hereabouts.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Bytes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The lines {@code user:hash} of a password file. The lines are kept as sorted bytes, and a hash is parsed again for
+ * each login, so a user takes only about 25 bytes more heap than its line. A lookup takes logarithmic time. Immutable.
+ */
+final class PasswordTable {
+
+    static final PasswordTable EMPTY = new PasswordTable(new byte[0][]);
+
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    private final byte[][] lines;
+
+    private PasswordTable(byte[][] lines) {
+        this.lines = lines;
+    }
+
+    /**
+     * Reads a password file. Skips blank lines, and lines that begin with {@code #}.
+     *
+     * @throws IllegalArgumentException for the first invalid line or duplicate user
+     */
+    static PasswordTable read(Path path) throws IOException {
+        List<byte[]> lines = new ArrayList<>();
+        try (var reader = new BufferedReader(new InputStreamReader(Files.newInputStream(path), UTF_8))) {
+            reader.mark(1);
+            if (reader.read() != BYTE_ORDER_MARK) {
+                reader.reset();
+            }
+            int number = 1;
+            for (String line = reader.readLine(); line != null; line = reader.readLine(), number++) {
+                if (!line.isBlank() && !line.startsWith("#")) {
+                    lines.add(parse(line, number));
+                }
+            }
+        }
+        lines.sort(Arrays::compare);
+        for (int i = 1; i < lines.size(); i++) {
+            String user = userOf(lines.get(i));
+            if (user.equals(userOf(lines.get(i - 1)))) {
+                throw new IllegalArgumentException("has the user " + Audit.quoted(user) + " twice");
+            }
+        }
+        return new PasswordTable(lines.toArray(byte[][]::new));
+    }
+
+    private static byte[] parse(String line, int number) {
+        String[] fields = line.split(":", 2);
+        if (fields.length < 2 || fields[0].isBlank()) {
+            throw new IllegalArgumentException("line " + number + ": expected user:hash");
+        }
+        String hash = fields[1].strip();
+        try {
+            PasswordHash.parse(hash);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("line " + number + ": the password " + e.getMessage(), e);
+        }
+        return (fields[0].strip() + ":" + hash).getBytes(UTF_8);
+    }
+
+    private static String userOf(byte[] line) {
+        return new String(line, 0, Bytes.indexOf(line, (byte) ':'), UTF_8);
+    }
+
+    int size() {
+        return lines.length;
+    }
+
+    Stream<String> users() {
+        return Arrays.stream(lines).map(PasswordTable::userOf);
+    }
+
+    boolean has(String user) {
+        return lineOf(user).isPresent();
+    }
+
+    Optional<PasswordHash> hashOf(String user) {
+        return lineOf(user).map(line -> PasswordHash.parse(new String(line, UTF_8).substring(user.length() + 1)));
+    }
+
+    private Optional<byte[]> lineOf(String user) {
+        // No line ends with a colon, so the search always returns an insertion point.
+        int next = -Arrays.binarySearch(lines, (user + ":").getBytes(UTF_8), Arrays::compare) - 1;
+        return next < lines.length && userOf(lines[next]).equals(user) ? Optional.of(lines[next]) : Optional.empty();
+    }
+}

@@ -1,0 +1,166 @@
+package io.hereabouts.security;
+
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The contents of the security file. Immutable.
+ *
+ * @param users the entries under {@code users}, by name
+ * @param certificateRoles the roles of clients whose certificate names none of the {@code users}; empty if such clients
+ *     are refused
+ * @param anonymousRoles the roles of clients without credentials; empty if such clients are refused
+ * @param tokens the rules for JSON Web Tokens; empty if no tokens are accepted
+ * @param sameUser whether a client id is reserved for its user while the session lasts
+ */
+record Policy(
+        Map<String, User> users,
+        List<PasswordFiles.Entry> passwordFiles,
+        Optional<Set<String>> certificateRoles,
+        Optional<Set<String>> anonymousRoles,
+        Optional<TokenRules> tokens,
+        boolean sameUser,
+        Map<String, Role> roles) {
+
+    /**
+     * An entry under {@code users} in the security file.
+     *
+     * @param password empty for a user who logs in only with a certificate
+     * @param location the fixed location of the user's clients, if any
+     */
+    record User(Optional<PasswordHash> password, Set<String> roles, Optional<Location> location) {
+        User {
+            roles = Set.copyOf(roles);
+        }
+    }
+
+    Policy {
+        users = Map.copyOf(users);
+        passwordFiles = List.copyOf(passwordFiles);
+        roles = Map.copyOf(roles);
+    }
+
+    /** Returns the hash of a user's password, from {@code users} or from a password file. */
+    Optional<PasswordHash> password(String name) {
+        User user = users.get(name);
+        return user != null
+                ? user.password()
+                : passwordFiles.stream()
+                        .flatMap(file -> file.version().passwords().hashOf(name).stream())
+                        .findFirst();
+    }
+
+    private Optional<Set<String>> rolesInPasswordFile(String name) {
+        // A user who has moved from a file that is now empty to another file gets the roles of that other file.
+        return passwordFiles.stream()
+                .filter(file -> file.version().users().has(name))
+                .max(Comparator.comparing(file -> file.version().passwords().has(name)))
+                .map(PasswordFiles.Entry::roles);
+    }
+
+    /** Builds the ACL of a client with these roles. An undefined role grants nothing. */
+    Acl acl(Identity identity, Set<String> names) {
+        List<Acl.Publish> publishing = new ArrayList<>();
+        List<Acl.Subscribe> subscribing = new ArrayList<>();
+        boolean relays = names.stream().map(roles::get).anyMatch(role -> role != null && role.relays());
+        names.stream().sorted().map(roles::get).forEach(role -> {
+            if (role != null) {
+                publishing.addAll(role.publishing(identity));
+                subscribing.addAll(role.subscribing(identity));
+            }
+        });
+        return new Acl(publishing, subscribing, identity.user().map(users::get).flatMap(User::location), relays);
+    }
+
+    /**
+     * Returns the names of the current roles of an authenticated client, even if its password or token key has since
+     * been replaced. Returns empty if the policy no longer has the user, or no longer allows that kind of login.
+     */
+    Optional<Set<String>> roleNames(Admission admission) {
+        Admission.Proof proof = admission.proof();
+        if (proof instanceof Admission.Anonymous) {
+            return anonymousRoles;
+        }
+        if (proof instanceof Admission.ByToken) {
+            return tokens.map(rules -> rules.roles(admission.roles()));
+        }
+        Optional<Set<String>> ofUser = admission.user().map(users::get).map(User::roles);
+        return proof instanceof Admission.ByCertificate
+                ? ofUser.or(() -> certificateRoles)
+                : ofUser.or(() -> admission.user().flatMap(this::rolesInPasswordFile));
+    }
+
+    private Stream<Role> rolesOf(Admission admission) {
+        return roleNames(admission).orElse(Set.of()).stream().flatMap(name -> Stream.ofNullable(roles.get(name)));
+    }
+
+    /** Returns whether a client may learn about a neighborhood; see {@link AccessControl#mayInspect}. */
+    boolean mayInspect(Admission admission, NeighborhoodId neighborhood) {
+        return has(admission, Permission.READ_WORLD) || names(admission, neighborhood);
+    }
+
+    RateLimit rateLimit(Admission admission) {
+        return rolesOf(admission).map(Role::rateLimit).reduce(RateLimit.NONE, RateLimit::max);
+    }
+
+    boolean has(Admission admission, Permission permission) {
+        return rolesOf(admission).anyMatch(role -> role.permissions().contains(permission));
+    }
+
+    /** Returns the entities whose latest state a client may read. */
+    EntityScope readableState(Admission admission) {
+        return Role.scope(rolesOf(admission).toList(), Permission.READ_STATE, admission.identity());
+    }
+
+    /** Returns whether one of the client's subscribe grants names the neighborhood. */
+    boolean names(Admission admission, NeighborhoodId neighborhood) {
+        return rolesOf(admission)
+                .flatMap(role -> role.subscribe().stream())
+                .anyMatch(grant -> grant.scopeOf(admission.identity()) instanceof SubscribeScope.Some some
+                        && some.neighborhoods().contains(neighborhood));
+    }
+
+    /** Returns whether a client may use a share name with a topic filter; see {@link AccessControl#mayJoinGroup}. */
+    boolean mayJoinGroup(Admission admission, String shareName, TopicFilter filter) {
+        boolean isReserved = roles.values().stream()
+                .flatMap(role -> role.subscribe().stream())
+                .flatMap(grant -> grant.groups().stream())
+                .anyMatch(group -> group.reserves(shareName));
+        return !isReserved
+                || rolesOf(admission)
+                        .flatMap(role -> role.subscribe().stream())
+                        .anyMatch(grant -> grant.allowsGroup(admission.identity(), shareName, filter));
+    }
+
+    boolean hasAny(Set<String> names) {
+        return names.stream().anyMatch(roles::containsKey);
+    }
+
+    /** Returns whether any publish grant depends on the categories of entities. */
+    boolean usesCategories() {
+        return roles.values().stream()
+                .flatMap(role -> role.publish().stream())
+                .map(Role.PublishGrant::categories)
+                .anyMatch((List<Category> categories) -> !categories.isEmpty());
+    }
+
+    /** Returns the neighborhoods that are named in publish grants. */
+    Set<NeighborhoodDescriptor> neighborhoods() {
+        return roles.values().stream()
+                .flatMap(role -> role.publish().stream())
+                .flatMap(grant -> grant.neighborhoods().stream())
+                .collect(Collectors.toSet());
+    }
+}
