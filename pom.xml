@@ -56,11 +56,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.75.0</palantir.version>
 
-    <!-- The directory of the public data sets. A test that needs a missing data set is skipped. -->
-    <hereabouts.data>${maven.multiModuleProjectDirectory}/../shared/data</hereabouts.data>
     <skipTests>false</skipTests>
-    <skipUnitTests>${skipTests}</skipUnitTests>
     <skipITs>false</skipITs>
+    <!-- Only ./verify checks the format, because the first check of all files takes a minute. -->
+    <spotless.check.skip>true</spotless.check.skip>
     <!-- Only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as warnings, because that
          takes five more minutes. -->
     <errorprone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(target/generated-.*|src/test)/.*</errorprone.scope>
@@ -71,7 +70,10 @@
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>1800</it.timeout.seconds>
-    <!-- "mvn verify" runs the unit tests, and the integration tests with this JUnit tag. These need only a JDK. -->
+    <!-- "mvn verify" runs the unit tests without the JUnit tag "extended", and the integration tests with the tag
+         "core". These tests need only a JDK. -->
+    <unit.tags/>
+    <unit.excluded.tags>extended</unit.excluded.tags>
     <it.tags>core</it.tags>
     <it.excluded.tags>chaos,docker,helm,perf,real-data,release,slow</it.excluded.tags>
     <!-- The number of test JVMs that run at a time. With more JVMs than cores, tests miss their timeouts. -->
@@ -312,13 +314,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <skipTests>${skipUnitTests}</skipTests>
+            <groups>${unit.tags}</groups>
+            <excludedGroups>${unit.excluded.tags}</excludedGroups>
             <argLine>@{argLine} ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
             </includes>
             <systemPropertyVariables>
-              <hereabouts.data>${hereabouts.data}</hereabouts.data>
               <!-- Netty finds leaks without taking a stack trace at each use of a buffer. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
               <jazzer.hooks>${fuzzing}</jazzer.hooks>
@@ -344,7 +346,6 @@
             <groups>${it.tags}</groups>
             <excludedGroups>${it.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
-              <hereabouts.data>${hereabouts.data}</hereabouts.data>
               <!-- Netty finds leaks without taking a stack trace at each use of a buffer. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
@@ -539,16 +540,25 @@
         <module>tests/javascript</module>
       </modules>
       <properties>
-        <skipUnitTests>true</skipUnitTests>
+        <unit.tags>extended</unit.tags>
+        <unit.excluded.tags/>
+        <spotless.check.skip>false</spotless.check.skip>
         <it.tags>!core</it.tags>
       </properties>
       <build>
+        <!-- A class can have tests in both tiers, whose reports must not overwrite each other. -->
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <!-- A class can have tests in both tiers, whose reports must not overwrite each other. -->
               <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
             </configuration>
           </plugin>
@@ -559,7 +569,8 @@
       <!-- ./verify full uses this profile. It runs all tests that need no Docker or Helm, and measures coverage. -->
       <id>full</id>
       <properties>
-        <skipUnitTests>${skipTests}</skipUnitTests>
+        <unit.tags/>
+        <unit.excluded.tags/>
         <it.tags/>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
@@ -689,9 +700,19 @@
         <property><name>it.test</name></property>
       </activation>
       <properties>
-        <skipUnitTests>${skipTests}</skipUnitTests>
         <it.tags/>
         <it.excluded.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same holds for a unit test that is selected with -Dtest. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <unit.tags/>
+        <unit.excluded.tags/>
       </properties>
     </profile>
     <profile>
@@ -715,7 +736,8 @@
            takes several hours. -->
       <id>long</id>
       <properties>
-        <skipUnitTests>${skipTests}</skipUnitTests>
+        <unit.tags/>
+        <unit.excluded.tags/>
         <it.tags/>
         <it.excluded.tags>docker,helm,release</it.excluded.tags>
         <test.jvm.tuning>-XX:MarkSweepDeadRatio=0</test.jvm.tuning>

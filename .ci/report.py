@@ -1,7 +1,8 @@
-"""Prints the progress and the result of a build. Usage: mvn ... | report.py LOG
+"""Prints the progress and the result of a build. Usage: mvn ... | report.py [--no-skips] LOG
 
 Copies Maven's output to LOG and shows progress. At the end it shows, from the XML reports, the slowest classes, the
-skipped tests, the failures and the totals. Exits with 1 unless Maven has succeeded and has logged no error.
+skipped tests, the failures and the totals. Exits with 1 unless Maven has succeeded and has logged no error. With
+--no-skips, a skipped test is an error too.
 """
 
 import os
@@ -76,7 +77,7 @@ def skip_reason(skipped):
     return re.sub(r"^[\w.]+Exception: ", "", reason.splitlines()[0])
 
 
-def main(log_file):
+def main(log_file, may_skip):
     sys.stdin.reconfigure(errors="replace")
     sys.stdout.reconfigure(errors="replace", line_buffering=True)
     with open(log_file, "w", buffering=1, encoding="utf-8") as log:
@@ -120,8 +121,11 @@ def main(log_file):
         show(summary(case, failure) for case, failure in failed)
     print(f"\nLogs: {os.path.relpath(log_file)}, **/target/*-reports/")
     print(f"{passed} passed, {len(failed)} failed, {skipped} skipped")
+    if skipped and not may_skip:
+        print('No test of "mvn verify" may be skipped. Give a test that needs a data set the tag "extended".')
+        return 1
     return 1 if errors or failed else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit(main(sys.argv[-1], "--no-skips" not in sys.argv))

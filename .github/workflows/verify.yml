@@ -37,7 +37,8 @@ jobs:
     # As root on Debian, ./verify installs what the tests need.
     container:
       image: debian:bookworm
-      options: --init --shm-size=2g
+      # .ci/bare-machine creates namespaces, which only a privileged container may do.
+      options: --init --shm-size=2g --privileged
     env:
       LANG: C.UTF-8
     steps:

@@ -94,7 +94,7 @@
             <configuration>
               <target>
                 <echo level="info">"mvn verify" covers the unit tests, the simulations, MQTT conformance and the three papers.</echo>
-                <echo level="info">./verify adds the other integration tests: crashes, failover, security, PostGIS, the console</echo>
+                <echo level="info">./verify adds the slower tests: more seeds, crashes, failover, security, PostGIS, the console</echo>
                 <echo level="info">in a browser, and programs such as Mosquitto and HAProxy. It names what you must install.</echo>
               </target>
             </configuration>

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplayProgressBarTest {
@@ -14,6 +15,7 @@ class ReplayProgressBarTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    @Tag("extended")
     void shouldPrintLinesWithoutATerminal() {
         try (ReplayProgressBar bar = new ReplayProgressBar(new PrintWriter(err))) {
             bar.sent(7, Instant.parse("2024-03-01T10:00:00Z").toEpochMilli());

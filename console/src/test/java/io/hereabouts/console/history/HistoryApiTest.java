@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class HistoryApiTest {
     private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
 
     @Test
+    @Tag("extended")
     void shouldAnswerACardWhileCostlyQueriesRun(@TempDir Path directory) throws Exception {
         Semaphore paused = new Semaphore(0);
         WorldModel slow = (WorldModel) Proxy.newProxyInstance(

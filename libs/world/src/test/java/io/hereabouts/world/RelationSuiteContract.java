@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Geometry;
 
@@ -40,6 +41,7 @@ public abstract class RelationSuiteContract {
     protected abstract WorldModel newWorld() throws Exception;
 
     @Test
+    @Tag("extended")
     void shouldAnswerEveryPublishedAssertion() throws Exception {
         Path data = PublishedData.require("relations");
         Map<String, List<Question>> cases = new LinkedHashMap<>();

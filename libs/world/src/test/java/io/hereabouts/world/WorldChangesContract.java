@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ public abstract class WorldChangesContract {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("extended")
     void shouldMeanTheSameUntilTheFootprintIsTouched(long seed) throws Exception {
         compare(seed);
     }

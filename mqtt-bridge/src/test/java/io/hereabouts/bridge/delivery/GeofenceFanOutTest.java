@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the subscription table together with the exact tests of geofences and content filters. */
@@ -103,6 +104,7 @@ class GeofenceFanOutTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldAgreeWithALinearScanWhileClientsMoveAndResubscribe() {
         Map<Subscription.Key, Subscription> all = new HashMap<>();
         Map<String, Location> places = new HashMap<>();

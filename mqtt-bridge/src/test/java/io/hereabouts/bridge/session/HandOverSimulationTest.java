@@ -37,6 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +127,7 @@ class HandOverSimulationTest {
 
     @ParameterizedTest
     @MethodSource("runs")
+    @Tag("extended")
     void shouldDeliverAllThatIsGrantedAndNothingElseWhileGrantsChange(
             int seed, Faults faults, @TempDir Path directory) {
         startSecured(seed, directory);
@@ -160,6 +162,7 @@ class HandOverSimulationTest {
 
     @ParameterizedTest
     @MethodSource("runsInEachState")
+    @Tag("extended")
     void shouldKeepTheAllowedMessagesOfARevokedSubscription(
             State state, int seed, Faults faults, @TempDir Path directory) {
         startSecured(seed, directory);
@@ -188,6 +191,7 @@ class HandOverSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"OFFLINE", "PARKED", "ADOPTED", "RESTARTED"})
+    @Tag("extended")
     void shouldLoseNothingWhenAGrantIsWidenedAgainWithinTheGracePeriod(State state, @TempDir Path directory) {
         startSecured(1, directory);
         SimulatedClient client = queueInState(state);
@@ -774,6 +778,7 @@ class HandOverSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldParkAQueueThatIsLongerThanOneBatch() {
         startParking(1);
         SimulatedClient client = connectAndSubscribe(new SimulatedClient("c", kafka, random), "topic");

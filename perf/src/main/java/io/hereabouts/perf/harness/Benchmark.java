@@ -53,6 +53,9 @@ public abstract class Benchmark implements Callable<Integer> {
          * @throws IllegalArgumentException if an option is invalid; the message names the option
          */
         Map<String, String> parameters();
+
+        /** Starts the server that the options ask for, if any. Called after all options have been validated. */
+        default void start() throws MeasurementException {}
     }
 
     /** Runs the benchmark, and adds its figures, invariants and limits to the result. */
@@ -76,6 +79,9 @@ public abstract class Benchmark implements Callable<Integer> {
      */
     public final Result run() throws MeasurementException, InterruptedException {
         Result.Builder result = Result.of(scenario());
+        for (Options options : mixins()) {
+            options.start();
+        }
         measure(result);
         return result.build();
     }
@@ -95,15 +101,19 @@ public abstract class Benchmark implements Callable<Integer> {
         }
     }
 
+    private List<Options> mixins() {
+        return spec.mixins().values().stream()
+                .map(CommandSpec::userObject)
+                .filter(Options.class::isInstance)
+                .map(Options.class::cast)
+                .toList();
+    }
+
     private Scenario scenario() {
         try {
             Map<String, String> parameters = rangedOptions();
             parameters.putAll(parameters());
-            for (CommandSpec mixin : spec.mixins().values()) {
-                if (mixin.userObject() instanceof Options options) {
-                    parameters.putAll(options.parameters());
-                }
-            }
+            mixins().forEach(options -> parameters.putAll(options.parameters()));
             return new Scenario(spec.qualifiedName().replaceFirst(".*perf ", ""), seed, parameters);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

@@ -1,5 +1,7 @@
 package io.hereabouts.perf.harness;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,16 +19,20 @@ public final class PostgisOptions implements Benchmark.Options {
 
     private @Nullable PostgisServer server;
 
-    /** Returns the PostGIS server to use. Without {@code --postgis}, the first call starts a server. */
+    /** Returns the PostGIS server to use, once the benchmark has {@linkplain #start started}. */
     public PostgisServer server() {
-        if (server == null) {
-            server = PostgisServer.of(url);
-        }
-        return server;
+        return requireNonNull(server);
     }
 
     @Override
     public Map<String, String> parameters() {
-        return Map.of("postgis", server().origin());
+        return Map.of(
+                "postgis",
+                url == null ? "started for the run" : PostgisServer.of(url).authority());
+    }
+
+    @Override
+    public void start() throws MeasurementException {
+        server = url == null ? PostgisServer.start() : PostgisServer.of(url);
     }
 }

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
 /**
@@ -19,24 +18,17 @@ import org.postgresql.Driver;
  * @param authority the host and port, as in a URL
  * @param database an existing database, which is used only to run {@code CREATE DATABASE} and {@code DROP DATABASE}
  * @param options the query part of the JDBC URL with its question mark, but without user and password; may be empty
- * @param origin the name of the server in a result
  */
-public record PostgisServer(
-        String authority, String database, String options, String user, String password, String origin) {
+public record PostgisServer(String authority, String database, String options, String user, String password) {
 
     private static final Pattern URL = Pattern.compile("jdbc:postgresql://([^/?]+)/([^/?]+)(?:\\?(.*))?");
 
     /**
-     * Returns the server that a JDBC URL names. If the URL is null, starts a private server that ends with this
-     * process.
+     * Returns the server that a JDBC URL names.
      *
-     * @throws IllegalArgumentException if the URL is invalid, or PostGIS is not installed and so cannot be started
+     * @throws IllegalArgumentException if the URL is invalid
      */
-    public static PostgisServer of(@Nullable String url) {
-        return url == null ? started() : parse(url);
-    }
-
-    private static PostgisServer parse(String url) {
+    static PostgisServer of(String url) {
         Matcher parts = URL.matcher(url);
         // The URL is checked first, because the driver would log an invalid URL including its password.
         Properties parsed =
@@ -58,25 +50,19 @@ public record PostgisServer(
                 parts.group(2),
                 options.isEmpty() ? "" : options.values().stream().collect(Collectors.joining("&", "?", "")),
                 parsed.getProperty("user", System.getProperty("user.name")),
-                parsed.getProperty("password", ""),
-                parts.group(1));
+                parsed.getProperty("password", ""));
     }
 
-    private static PostgisServer started() {
+    /** Starts a private server that ends with this process. */
+    static PostgisServer start() throws MeasurementException {
         try {
             TestPostgis.Database database = TestPostgis.shared().newDatabase();
             return new PostgisServer(
-                    database.host() + ":" + database.port(),
-                    database.name(),
-                    "",
-                    database.user(),
-                    database.password(),
-                    "started for the run");
+                    database.host() + ":" + database.port(), database.name(), "", database.user(), database.password());
         } catch (IllegalStateException e) {
-            throw new IllegalArgumentException(
+            throw new MeasurementException(
                     "no PostGIS can be started here, give --postgis or install it (Debian: postgresql, postgresql-postgis): "
-                            + firstLine(e.getCause() == null ? e : e.getCause()),
-                    e);
+                            + firstLine(e.getCause() == null ? e : e.getCause()));
         }
     }
 

@@ -15,7 +15,7 @@ class PostgisServerTest {
         assertThat(server.url("other")).isEqualTo("jdbc:postgresql://db.example:5433/other?sslmode=require");
         assertThat(server.user()).isEqualTo("me");
         assertThat(server.password()).isEqualTo("a&b");
-        assertThat(server.origin()).isEqualTo("db.example:5433");
+        assertThat(server.authority()).isEqualTo("db.example:5433");
         assertThat(PostgisServer.of("jdbc:postgresql://h/d").url("other")).isEqualTo("jdbc:postgresql://h/other");
     }
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ class DescriptorFuzzTest {
     private long largest;
 
     @Test
+    @Tag("extended")
     void shouldAcceptOrRefuseWhateverIsSent() {
         fuzz(1, TEXTS);
         System.out.printf(

@@ -11,6 +11,7 @@ import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Reference;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -137,6 +138,7 @@ class DescriptorParserTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldRefuseCorruptTextWithNothingButARefusal() {
         SplittableRandom random = new SplittableRandom(23);
         int refused = 0;

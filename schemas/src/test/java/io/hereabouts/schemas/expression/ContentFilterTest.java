@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +177,7 @@ class ContentFilterTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldRefuseOrEvaluateWhateverIsSent() {
         Random random = new Random(1);
         List<String> operands = List.of(

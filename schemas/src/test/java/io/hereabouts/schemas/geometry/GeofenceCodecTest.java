@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,6 +148,7 @@ class GeofenceCodecTest {
      * group.
      */
     @Test
+    @Tag("extended")
     void shouldRefuseOrKeepWhateverIsSent() {
         Random random = new Random(1);
         List<String> pieces = List.of(

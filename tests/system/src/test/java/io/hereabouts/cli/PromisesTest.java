@@ -67,9 +67,9 @@ class PromisesTest {
         return declaresUntagged(code, " void " + method + "(");
     }
 
-    /** Reads a test without the tag core, because CI runs such a test like a test without a tag. */
+    /** Reads a test without the tags core and extended, which only choose between the two tiers of CI. */
     private static String code(Path source) throws IOException {
-        return Files.readString(source).replace("@Tag(\"core\")", "");
+        return Files.readString(source).replaceAll("@Tag\\(\"(core|extended)\"\\)", "");
     }
 
     private static boolean declaresUntagged(String code, String text) {

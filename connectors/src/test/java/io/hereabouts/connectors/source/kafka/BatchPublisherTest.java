@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,6 +127,7 @@ class BatchPublisherTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldWriteLongListsInPartsAndRepeatOnlyTheFailedPart() throws Exception {
         String mapping = "{each: payload, entity: '{item.id}', to: t}";
         BatchPublisher publisher =

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,7 @@ class OverlayTransportTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldKeepItsLinksAndAcceptNewOnesDuringAFloodOfConnections() throws IOException {
         Peer a = new Peer("a", "group");
         Peer early = new Peer("early", "group", a);

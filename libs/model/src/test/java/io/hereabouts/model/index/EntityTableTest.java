@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +26,7 @@ class EntityTableTest {
 
     @ParameterizedTest
     @MethodSource(Seeds.FIXED_AND_RANDOM)
+    @Tag("extended")
     void shouldHoldWhatAMapHoldsWhateverComesAndGoes(long seed) {
         Random random = new Random(seed);
         EntityTable table = new EntityTable();
@@ -109,6 +111,7 @@ class EntityTableTest {
 
     @ParameterizedTest
     @MethodSource(Seeds.FIXED)
+    @Tag("extended")
     void shouldHoldAnEntityThatIsInMoreNeighborhoodsThanAPageHas(long seed) {
         Random random = new Random(seed);
         EntityTable table = new EntityTable();

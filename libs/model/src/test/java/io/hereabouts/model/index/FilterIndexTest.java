@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +154,7 @@ class FilterIndexTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldKeepAMillionTopicNamesAndTenThousandTopicFiltersWithinItsHeap() {
         long bound = 32 << 20;
         int filters = 10_000;

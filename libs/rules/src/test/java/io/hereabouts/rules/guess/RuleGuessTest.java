@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -278,6 +279,7 @@ class RuleGuessTest {
     }
 
     @Test
+    @Tag("extended")
     void shouldGuessOneRuleThatLocatesEveryVehicleOfHelsinki() throws Exception {
         Path file = PublishedData.require("tracks/helsinki").resolve("tracks/helsinki/hfp-2018-10-09.ndjson.gz");
         List<Unrecognized> messages = new ArrayList<>();

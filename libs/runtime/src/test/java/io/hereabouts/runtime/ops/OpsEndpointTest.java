@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,6 +261,7 @@ class OpsEndpointTest {
     @ParameterizedTest
     @ValueSource(strings = {"G", "POST /metrics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{"})
     @Timeout(60)
+    @Tag("extended")
     void shouldAnswerWhileThousandsOfRequestsAreUnfinished(String beginning) throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health);
                 var oldest = new StalledConnections(endpoint.port());

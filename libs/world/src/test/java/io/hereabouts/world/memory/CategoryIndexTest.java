@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.locationtech.jts.geom.Coordinate;
@@ -27,6 +28,7 @@ class CategoryIndexTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0, 300", "2, 50, 300", "3, 2000, 600", "4, 20000, 1500"})
+    @Tag("extended")
     void shouldFindWhatLookingThroughAllFinds(long seed, int first, int changes) {
         Random random = new Random(seed);
         List<PhysicalEntity> all = new ArrayList<>();

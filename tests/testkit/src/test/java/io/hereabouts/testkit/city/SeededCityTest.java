@@ -9,6 +9,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class SeededCityTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 200})
+    @Tag("extended")
     void shouldLieInTheOpenAtlantic(int size) {
         Envelope city = new Envelope();
         SeededCity.generate(1, size)

@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.locationtech.jts.geom.Geometry;
 
 /** Compares the import of a real OpenStreetMap PBF file with osmium's export of the same file. */
+@Tag("extended")
 final class BerlinPbfTest {
 
     /** The tolerance for coordinates, in degrees. */
