@@ -42,8 +42,6 @@ final class FleetLoad implements AutoCloseable {
          * alarm {@code <name of this load>-alarm} are counted.
          */
         TELEMETRY,
-        /** The events of that collection, which are counted, but neither predicted nor awaited. */
-        ANY_EVENTS,
         /** The fixes themselves, through a plain subscription. */
         FIXES
     }
@@ -125,7 +123,7 @@ final class FleetLoad implements AutoCloseable {
         LoadClient subscriber = clients.connect(name + "-subscriber", 0, new Listener(-1));
         switch (mode) {
             case DETECT -> subscribeToSites(subscriber);
-            case COLLECTION, TELEMETRY, ANY_EVENTS -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
+            case COLLECTION, TELEMETRY -> subscriber.subscribe(TrackerTopics.EVENTS + name + "/#", 1);
             case FIXES -> subscriber.subscribe(name + "/#", 1);
         }
         if (mode == Mode.TELEMETRY) {
@@ -180,12 +178,7 @@ final class FleetLoad implements AutoCloseable {
     }
 
     private void publish(int vehicle, long fixOfVehicle) throws IOException {
-        List<Fleet.Event> events =
-                switch (mode) {
-                    case FIXES -> List.of(DELIVERY);
-                    case ANY_EVENTS -> List.of();
-                    case DETECT, COLLECTION, TELEMETRY -> fleet.events(vehicle, fixOfVehicle);
-                };
+        List<Fleet.Event> events = mode == Mode.FIXES ? List.of(DELIVERY) : fleet.events(vehicle, fixOfVehicle);
         int publisher = vehicle % PUBLISHERS;
         outstanding.set(slot(sent), 1 + events.size());
         events.forEach(event -> awaitedByVehicle.get(vehicle).add(new Awaited(sent, event)));
@@ -263,8 +256,11 @@ final class FleetLoad implements AutoCloseable {
         @Override
         public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
             String topicName = UTF_8.decode(topic).toString();
-            switch (topicName.startsWith(alarmEvents) ? Mode.ANY_EVENTS : mode) {
-                case ANY_EVENTS -> counted.increment();
+            if (topicName.startsWith(alarmEvents)) {
+                counted.increment();
+                return;
+            }
+            switch (mode) {
                 case FIXES -> arrived(topicName, DELIVERY);
                 case DETECT ->
                     LoadClient.userProperties(properties, NAMES.detect())

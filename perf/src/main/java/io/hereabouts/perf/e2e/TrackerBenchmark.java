@@ -56,8 +56,7 @@ import picocli.CommandLine.Parameters;
             "Measures the throughput of the tracker.",
             "The case collections measures fixes per second, and deliveries per second while the"
                     + " tracker runs. The baselines are the same geofences as subscriptions with detect, a smaller"
-                    + " collection, and a stack without a tracker. The case moving compares moving geofences with"
-                    + " fixed ones, and the case alarms measures the cost of ten alarms."
+                    + " collection, and a stack without a tracker. The case alarms measures the cost of ten alarms."
         },
         footer = "hereabouts perf e2e tracker collections --vehicles 1000")
 final class TrackerBenchmark extends Benchmark {
@@ -65,7 +64,6 @@ final class TrackerBenchmark extends Benchmark {
     /** The cases, in the order in which they run. */
     enum Case {
         COLLECTIONS,
-        MOVING,
         ALARMS;
 
         @Override
@@ -77,7 +75,6 @@ final class TrackerBenchmark extends Benchmark {
     private static final GeometryFactory GEOMETRIES = new GeometryFactory();
     private static final Duration TRACKER_TIMEOUT = Duration.ofMinutes(2);
     private static final long LAG_POLL_MILLIS = 20;
-    private static final Duration BURST = Duration.ofMillis(200);
 
     /**
      * The location of the site that is imported last, far from all others. An event for this site shows that the
@@ -97,12 +94,6 @@ final class TrackerBenchmark extends Benchmark {
                 topic: '%1$s/#'
                 detect: enter,exit
                 hysteresis: 0
-            """;
-
-    private static final String MOVING_COLLECTION =
-            """
-            collections:
-              moving: {geofences: {moving: 'moving/*'}, distance: %d, topic: 'moving/#', hysteresis: 0}
             """;
 
     /** Ten alarms that test every fix of the load {@code telemetry}. Only the first one is ever raised. */
@@ -194,7 +185,6 @@ final class TrackerBenchmark extends Benchmark {
                 started = ofCase;
                 switch (each) {
                     case COLLECTIONS -> collections(result);
-                    case MOVING -> moving(result);
                     case ALARMS -> alarms(result);
                 }
                 loads.forEach(load -> load.invariants(result));
@@ -242,30 +232,6 @@ final class TrackerBenchmark extends Benchmark {
     }
 
     /**
-     * Compares vehicles that are each other's geofences with the same vehicles among as many fixed sites. The events
-     * between vehicles depend on when each position counts, so neither load waits for particular events.
-     */
-    private void moving(Result.Builder result)
-            throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-        Fleet fleet = new Fleet(vehicles, vehicles, seed);
-        TrackedStack fixedStack = new TrackedStack(fleet, "fixed");
-        TrackedStack movingStack = new TrackedStack(MOVING_COLLECTION.formatted(Fleet.RADIUS_METRES));
-        movingStack.awaitEvent("moving", "moving/probe-1", "moving/probe-2");
-        FleetLoad amongSites = load(fixedStack.fixture, "fixed", Mode.ANY_EVENTS, fleet);
-        FleetLoad amongVehicles = load(movingStack.fixture, "moving", Mode.ANY_EVENTS, fleet);
-        Candidate fixed = new Candidate("fixes, fixed geofences", 1, keepingPace(amongSites, fixedStack));
-        Candidate moving = new Candidate("fixes, moving geofences", 1, keepingPace(amongVehicles, movingStack));
-        takeTurns(List.of(fixed, moving));
-
-        result.figure(fixed.measurement());
-        result.figure(moving.measurement());
-        Figures figures = new Figures(result, progress);
-        figures.add("events per 100 fixes, fixed geofences", "", 100 * amongSites.eventsPerFix());
-        figures.add("events per 100 fixes, moving geofences", "", 100 * amongVehicles.eventsPerFix());
-        figures.ratio("fixes, moving ÷ fixed geofences", moving.measurement(), fixed.measurement());
-    }
-
-    /**
      * Compares two loads with the same fixes and equal collections, of which one matches the topic filters of ten
      * alarms. The loads share a stack, because two JVMs can differ by more than the cost of the alarms.
      */
@@ -301,24 +267,7 @@ final class TrackerBenchmark extends Benchmark {
         return duration -> {
             long begin = System.nanoTime();
             long fixes = load.publishFor(duration);
-            stack.awaitTracker(0);
-            return fixes * 1e9 / (System.nanoTime() - begin);
-        };
-    }
-
-    /**
-     * Like {@link #tracking}, for a load that awaits no events. Such a load would outrun the tracker, which does less
-     * work for each fix during a backlog. It therefore pauses while the tracker lags by more than the window.
-     */
-    private Run keepingPace(FleetLoad load, TrackedStack stack) {
-        return duration -> {
-            long begin = System.nanoTime();
-            long fixes = 0;
-            while (System.nanoTime() - begin < duration.toNanos()) {
-                fixes += load.publishFor(BURST);
-                stack.awaitTracker(window);
-            }
-            stack.awaitTracker(0);
+            stack.awaitTracker();
             return fixes * 1e9 / (System.nanoTime() - begin);
         };
     }
@@ -333,7 +282,7 @@ final class TrackerBenchmark extends Benchmark {
             long begin = System.nanoTime();
             double rate = load.publishFor(duration) * 1e9 / (System.nanoTime() - begin);
             if (stack != null) {
-                stack.awaitTracker(0);
+                stack.awaitTracker();
             }
             return rate;
         };
@@ -365,16 +314,6 @@ final class TrackerBenchmark extends Benchmark {
         private final Wiring wiring;
         private final Admin admin;
 
-        /** Starts the stack with a document of rules. */
-        TrackedStack(String rules)
-                throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-            Path file =
-                    Files.writeString(started.add(TempDirectory.create()).path().resolve("rules.yaml"), rules);
-            fixture = started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", file.toString())), progress));
-            wiring = fixture.wiring();
-            admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
-        }
-
         TrackedStack(Fleet fleet, String... collections)
                 throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
             this(/* otherRules= */ "", fleet, collections);
@@ -386,21 +325,26 @@ final class TrackerBenchmark extends Benchmark {
          */
         TrackedStack(String otherRules, Fleet fleet, String... collections)
                 throws IOException, InvalidSettingsException, MeasurementException, InterruptedException {
-            this(Stream.of(collections)
+            String rules = Stream.of(collections)
                     .map(name -> COLLECTION.formatted(name, Fleet.RADIUS_METRES))
-                    .collect(Collectors.joining("", "collections:\n", otherRules)));
+                    .collect(Collectors.joining("", "collections:\n", otherRules));
+            Path file =
+                    Files.writeString(started.add(TempDirectory.create()).path().resolve("rules.yaml"), rules);
+            fixture = started.add(StackFixture.open(StackOptions.of(Map.of("rules.file", file.toString())), progress));
+            wiring = fixture.wiring();
+            admin = started.add(Admin.create(wiring.kafka().base("hereabouts-perf")));
             progress.line("importing " + fleet.sites().size() + " sites");
             List<PhysicalEntity> world = new ArrayList<>();
             fleet.sites().forEach(centre -> world.add(site("site/" + world.size(), centre)));
             world.add(site("site/last", LAST_SITE));
             started.add(TemporaryEntities.add(fixture, "site", world, AT_LAST_SITE));
             for (String collection : collections) {
-                awaitEvent(collection, collection + "/probe");
+                awaitEvent(collection);
             }
         }
 
-        /** Publishes fixes of these entities at the last site, until the collection has caused an event. */
-        void awaitEvent(String collection, String... entities) throws MeasurementException, InterruptedException {
+        /** Publishes fixes at the last site, until the collection has caused an event. */
+        private void awaitEvent(String collection) throws MeasurementException, InterruptedException {
             UserPropertyNames names = UserPropertyNames.DEFAULT;
             CountDownLatch entered = new CountDownLatch(1);
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
@@ -411,29 +355,27 @@ final class TrackerBenchmark extends Benchmark {
                         throw new MeasurementException("the tracker has not loaded the geofences within "
                                 + TRACKER_TIMEOUT.toSeconds() + " s");
                     }
-                    for (String entity : entities) {
-                        probe.publish(
-                                collection + "/probe",
-                                MqttQos.AT_LEAST_ONCE,
-                                "",
-                                names.entity(),
-                                entity,
-                                names.location(),
-                                LAST_SITE.toString());
-                    }
+                    probe.publish(
+                            collection + "/probe",
+                            MqttQos.AT_LEAST_ONCE,
+                            "",
+                            names.entity(),
+                            collection + "/probe",
+                            names.location(),
+                            LAST_SITE.toString());
                 } while (!entered.await(1, TimeUnit.SECONDS));
             }
         }
 
-        /** Waits until the tracker has committed all publications, except for at most {@code lag} of them. */
-        void awaitTracker(long lag) throws MeasurementException, InterruptedException {
+        /** Waits until the tracker has committed all publications. */
+        void awaitTracker() throws MeasurementException, InterruptedException {
             long end = System.nanoTime() + TRACKER_TIMEOUT.toNanos();
             try {
                 while (new ConsumerGroups(admin)
                                 .lag(
                                         wiring.topics().trackerGroup(),
                                         wiring.topics().publications())
-                        > lag) {
+                        > 0) {
                     if (System.nanoTime() - end > 0) {
                         throw new MeasurementException(
                                 "the tracker has not caught up within " + TRACKER_TIMEOUT.toSeconds() + " s");

@@ -85,14 +85,6 @@ class BenchmarksIT {
     }
 
     @Test
-    void shouldWatchForUnrecognizedDevices() throws Exception {
-        Result result = Benchmarks.run("e2e devices --topics 50 --publishers 4" + TINY_LOAD);
-
-        assertThat(result.invariants()).contains(new Invariant("the watched load is listed", 1, 1));
-        assertThat(result.figures()).extracting(Measurement::of).contains("deliveries/s, watched ÷ ignored");
-    }
-
-    @Test
     void shouldRecordEveryDeliveredMessage() throws Exception {
         Result result = Benchmarks.run("e2e history --vehicles 4" + TINY_LOAD);
 
