@@ -1,4 +1,4 @@
-# Publishes the archive, the image and the Helm chart for a tag such as v2.0.0. See "Releasing" in CONTRIBUTING.md.
+# Publishes the archive, the image and the Helm chart for a tag such as v4.1.0. See "Releasing" in CONTRIBUTING.md.
 name: release
 
 on:

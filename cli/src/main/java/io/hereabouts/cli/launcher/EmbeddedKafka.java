@@ -22,7 +22,6 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
 
@@ -81,23 +80,6 @@ public final class EmbeddedKafka implements AutoCloseable {
             kafka.close();
             throw e;
         }
-    }
-
-    /**
-     * Checks, without writing anything, that no newer version of Kafka has formatted a log directory. The broker itself
-     * would notice that only after it has written to the directory, and would then halt the JVM.
-     */
-    static Path requireCompatible(Path log) throws Exception {
-        MetadataVersion supported = MetadataVersion.latestProduction();
-        if (Files.isDirectory(log)
-                && new BootstrapDirectory(log.toString()).read().featureLevel(MetadataVersion.FEATURE_NAME)
-                        > supported.featureLevel()) {
-            throw new IOException(log.toAbsolutePath() + " was written by a newer Kafka than the embedded Kafka "
-                    + supported.shortVersion()
-                    + ", as in Hereabouts 3.0.0, and was not changed. To keep your data, follow"
-                    + " docs/guides/upgrading.md; to start without it, set 'data' to another directory");
-        }
-        return log;
     }
 
     /** Returns the broker's {@code host:port}, which only clients on this machine can reach. */

@@ -70,11 +70,6 @@ public final class EmbeddedStack implements AutoCloseable {
         this.progress = progress;
         try {
             step("settings", () -> requireOrdinary(settings));
-            if (settings.kafka().bootstrapServers().isEmpty()) {
-                step(
-                        "Kafka",
-                        () -> EmbeddedKafka.requireCompatible(settings.data().resolve("kafka")));
-            }
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
             step("edge", () -> {
                 Edge.checkPortsAndFiles(settings);

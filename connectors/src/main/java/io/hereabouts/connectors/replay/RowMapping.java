@@ -85,25 +85,10 @@ public record RowMapping(
 
     private static RowMapping read(String text, Function<StrictObject, RowMapping> reader)
             throws InvalidDocumentException {
-        Function<StrictObject, @Nullable RowMapping> checked = root -> {
-            if (!hasOldSyntax(root)) {
-                return reader.apply(root);
-            }
-            root.problem(
-                    "to",
-                    "is missing; if this mapping has the syntax of version 3.0.0, convert it as"
-                            + " docs/guides/upgrading.md#mappings shows, or print a new one with"
-                            + " replay --guess-mapping");
-            return null;
-        };
         String keys = "'entity' and 'to'";
         return JSON.matcher(text).lookingAt()
-                ? StrictObject.readJson(text, keys, checked)
-                : StrictObject.readYaml(text, keys, checked);
-    }
-
-    private static boolean hasOldSyntax(StrictObject root) {
-        return !root.has("to") && (root.keys().contains("topic") || root.is("format", "gpx"));
+                ? StrictObject.readJson(text, keys, reader)
+                : StrictObject.readYaml(text, keys, reader);
     }
 
     private static boolean isJson(StrictObject root) {

@@ -2,7 +2,6 @@ package io.hereabouts.connectors.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.runtime.settings.InvalidDocumentException;
@@ -114,20 +113,6 @@ class RowMappingTest {
             })
     void shouldNameTheKeyOfWhatItRefuses(String text, String problem) {
         assertThat(refused(text).problems()).anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{\"entity\": \"{id}\", \"topic\": \"t\", \"time\": {\"columns\": [\"at\"], \"format\": \"iso\"}}",
-                "{\"format\": \"gpx\", \"entity\": \"bus/{file}\"}"
-            })
-    void shouldSayHowToConvertAMappingOfVersion3(String json) {
-        assertThat(refused(json).problems())
-                .singleElement()
-                .asString()
-                .contains("3.0.0", "docs/guides/upgrading.md", "--guess-mapping");
-        assertThatThrownBy(() -> RowMapping.parseForRecords(json)).hasMessageContaining("docs/guides/upgrading.md");
     }
 
     @ParameterizedTest

@@ -221,7 +221,6 @@ class StateQueryTest {
 
     @Test
     void shouldFilterByTheNewestValueOfEachField() throws Exception {
-        // Version 2.0.0 stored a late payload at the end.
         write(
                 "bus",
                 state(

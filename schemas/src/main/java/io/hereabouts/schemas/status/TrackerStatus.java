@@ -74,7 +74,7 @@ public record TrackerStatus(
                 .toList();
     }
 
-    /** Returns empty for metadata that is not a status, such as that of version 2.0.0. */
+    /** Returns empty for metadata that is not a status, such as the empty metadata after a reset of the offsets. */
     private static Optional<TrackerStatus> parse(String metadata) {
         try {
             return Optional.of(JSON.readTree(metadata))

@@ -17,7 +17,7 @@ class TrackerStatusTest {
     private static final int MOST_RULES = 350;
 
     @Test
-    void shouldReadItsMetadataAndIgnoreThatOfVersion2() {
+    void shouldReadItsMetadataAndIgnoreOtherMetadata() {
         var problem = new RuleProblem("silence", "a b", "fails");
         var status = new TrackerStatus(
                 "1@host", 7, Optional.of("why"), Optional.empty(), TrackerStatus.byHash(List.of(problem)));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PrivateDataIT {
     @Test
-    void shouldRestrictTheDirectoriesOfAnOlderVersionButNotTheirParent(@TempDir Path directory) throws Exception {
+    void shouldRestrictExistingDirectoriesButNotTheirParent(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         for (String name : List.of("", "tracker", "history", "field")) {
             Files.setPosixFilePermissions(

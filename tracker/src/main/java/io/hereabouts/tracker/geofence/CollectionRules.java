@@ -64,8 +64,8 @@ public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> 
     }
 
     /**
-     * Returns whether any rules are stored. Without them, the tracker keeps the stored visits and timers, because an
-     * upgrade or a lost Kafka topic must not cause an event for every parked vehicle.
+     * Returns whether any rules are stored. Without them, the tracker keeps the stored visits and timers, because a
+     * lost Kafka topic must not cause an event for every parked vehicle.
      */
     public boolean areStored() {
         return !document.equals(RuleSet.NONE);

@@ -12,7 +12,6 @@ import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.tracker.TrackerConfig;
@@ -35,9 +34,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /** Damages the state store of each partition in another way, and checks that a restarted tracker has all entities. */
 class DamagedStoreIT {
@@ -49,7 +45,7 @@ class DamagedStoreIT {
     void shouldRebuildDamagedStoresFromTheChangelog(@TempDir Path directory) throws Exception {
         try (TestKafka shared = TestKafka.shared()) {
             Map<String, String> settings =
-                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "10", "data", directory.toString());
+                    Map.of("topics.prefix", shared.prefix(), "topics.partitions", "9", "data", directory.toString());
             TrackerConfig config = TrackerConfig.of(
                     Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to(shared.bootstrapServers()));
             publishEntities(config);
@@ -66,8 +62,7 @@ class DamagedStoreIT {
             });
             Files.delete(files(tasks.resolve("0_5"), ".sst").get(0));
             change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
-            addColumnFamilyOfKafkaStreams43(tasks.resolve("0_8/rocksdb/" + TopicCatalogue.TRACKER_STORE));
-            Utils.delete(tasks.resolve("0_9/rocksdb").toFile());
+            Utils.delete(tasks.resolve("0_8/rocksdb").toFile());
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
 
             runUntilAllEntitiesAreStored(config);
@@ -77,13 +72,6 @@ class DamagedStoreIT {
             runUntilAllEntitiesAreStored(config);
 
             assertThat(intact).as("no store is kept after a crash").doesNotExist();
-        }
-    }
-
-    private static void addColumnFamilyOfKafkaStreams43(Path store) throws RocksDBException {
-        try (RocksDB database = RocksDB.open(store.toString())) {
-            database.createColumnFamily(new ColumnFamilyDescriptor("offsets".getBytes(StandardCharsets.UTF_8)))
-                    .close();
         }
     }
 

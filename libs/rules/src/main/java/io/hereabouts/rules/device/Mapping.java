@@ -100,7 +100,7 @@ public final class Mapping {
         return new Mapping(written, variables, List.of());
     }
 
-    /** Reads the keys for the time, which the rules of version 2.0.0 have inside {@code location}. */
+    /** Reads the keys for the time, which stored rules may also have inside {@code location}. */
     private static Optional<TimeRule> readTime(StrictObject written, Optional<StrictObject> location, Scope scope) {
         Optional<TimeRule> inLocation = location.flatMap(keys -> TimeRule.read(keys, scope));
         if (inLocation.isPresent() && written.has("time")) {

@@ -13,10 +13,6 @@ class TopicComparisonTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Version 2.0.0 has created its Kafka topics with these higher limits.
-        "filters, max.message.bytes, 16842752, 0, 0",
-        "entities, max.message.bytes, 16842752, 0, 0",
-        "dead-letters, max.message.bytes, 16842752, 0, 0",
         "sessions, max.message.bytes, 9437184, 0, 0",
         "state, max.message.bytes, 1048588, 0, 0",
         "state, max.message.bytes, 500000, 1, 0",

@@ -205,7 +205,6 @@ final class ForeignSqlIT extends PostgisWorldFixture {
         assertThat(names(change, "c")).isTrue();
     }
 
-    /** Other programs had to increment the version like this before triggers did it for them. */
     @Test
     void shouldAcceptAVersionThatTheWriterTookItself() throws Exception {
         database.sql("BEGIN; UPDATE hereabouts.world SET version = version + 1;"

@@ -1,12 +1,5 @@
 -- Functions that support the resolution of neighborhood descriptors.
 
--- Drops the functions of earlier versions, which resolved descriptors through temporary tables.
-SET LOCAL client_min_messages = warning;
-DROP FUNCTION IF EXISTS hereabouts.prepare_session();
-DROP FUNCTION IF EXISTS hereabouts.resolve_stage(integer, jsonb, boolean, double precision, boolean);
-DROP FUNCTION IF EXISTS hereabouts.collect_references(integer, jsonb);
-DROP FUNCTION IF EXISTS hereabouts.predicate(jsonb);
-
 -- Creates a partial spatial index for each of the 60 largest top-level categories that have at least 1,000 entities.
 -- With such an index, a search for a few bus stops in a zone does not read all other entities in that zone. Existing
 -- indexes are kept. Call this function after large changes. Writers are blocked until the calling transaction ends.
