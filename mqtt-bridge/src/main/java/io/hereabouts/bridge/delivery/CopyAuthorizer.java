@@ -80,7 +80,7 @@ public final class CopyAuthorizer {
                 queued.client(), queued.qos(), identifiers, queued.retain(), queued.group(), form, allowed);
     }
 
-    /** Finds the subscriptions of a copy by their names, because version 3.0.0 has stored no causes. */
+    /** Finds the subscriptions of a copy that was queued without causes, by their names. */
     private List<Cause> inferCauses(Recipient queued, String topic) {
         List<Cause> causes = new ArrayList<>();
         for (Subscription each : subscriptions.ofClient(queued.client())) {

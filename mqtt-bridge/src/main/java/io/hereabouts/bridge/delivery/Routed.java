@@ -49,7 +49,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
             TopicPartition log, ConsumerRecord<byte[], byte[]> record, LongPredicate wanted) {
         try {
             if (record.value() != null
-                    && SchemaIds.isDelivery(Framing.schemaId(record.value()))
+                    && Framing.schemaId(record.value()) == SchemaIds.DELIVERY
                     && Framing.decode(record.value()) instanceof Delivery delivery) {
                 for (long handle : delivery.getHandles()) {
                     if (wanted.test(handle)) {

@@ -62,7 +62,7 @@ public final class SchemaIds {
      */
     public static final int BASE = 1_000_000_000;
 
-    // Version 1.0.0 used BASE + 17 and BASE + 20. Never assign them again: such records may still be in Kafka.
+    // A new schema gets the id after the highest one. The gaps were in use, so never assign them again.
     public static final int PUBLICATION = BASE + 1;
     public static final int INTEREST_REQUEST = BASE + 2;
     public static final int SLICE = BASE + 3;
@@ -99,8 +99,6 @@ public final class SchemaIds {
 
     static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
 
-    private static final int DELIVERY_WITHOUT_LEADER_EPOCH = BASE + 6;
-
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
             Map.entry(INTEREST_REQUEST, InterestRequest.getClassSchema()),
@@ -135,15 +133,14 @@ public final class SchemaIds {
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
-    /** The schemas, by id, that earlier releases wrote. This release only reads them. */
+    /**
+     * The schemas, by id, that this release only reads. The record of an offline session or of a silent entity is never
+     * written again, so a compacted Kafka topic can hold it through several releases.
+     */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
-            Map.entry(DELIVERY_WITHOUT_LEADER_EPOCH, "delivery-3.0.avsc"),
             Map.entry(QUEUE_PAGE_WITHOUT_CAUSES, "queue_page-3.0.avsc"),
-            Map.entry(BASE + 19, "edge_checkpoint-3.0.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
-            Map.entry(BASE + 11, "edge_lease-2.0.avsc"),
-            Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),
             Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));
 
@@ -153,11 +150,6 @@ public final class SchemaIds {
     static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED, NEXT);
 
     private SchemaIds() {}
-
-    /** Returns whether the id is that of a {@link Delivery}, of this release or an earlier one. */
-    public static boolean isDelivery(int id) {
-        return id == DELIVERY || id == DELIVERY_WITHOUT_LEADER_EPOCH;
-    }
 
     /** Returns an unmodifiable map, by id, of every schema that this release reads: current, retired and next. */
     public static SortedMap<Integer, Schema> all() {

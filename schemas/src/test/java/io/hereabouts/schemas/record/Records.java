@@ -49,7 +49,10 @@ final class Records {
     static IntStream kinds() {
         IntStream oldest = SchemaIds.all().headMap(SchemaIds.FIELD_REPORT).values().stream()
                 .mapToInt(SchemaIds::currentId);
-        return IntStream.concat(oldest, IntStream.of(SchemaIds.SESSION_CURSOR));
+        return IntStream.concat(
+                oldest,
+                IntStream.of(
+                        SchemaIds.DELIVERY, SchemaIds.EDGE_LEASE, SchemaIds.EDGE_CHECKPOINT, SchemaIds.SESSION_CURSOR));
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {

@@ -184,7 +184,7 @@ class SchemaRegistryIT {
     void shouldHaveAVersionForEachRecordTypeOfAKafkaTopic() throws Exception {
         SchemaRegistryClient client = client();
 
-        assertThat(client.getAllVersions(deliveries)).containsExactly(6, 7, 8, 12, 50);
+        assertThat(client.getAllVersions(deliveries)).containsExactly(7, 8, 12, 50);
         assertThat(client.getSchemaMetadata(deliveries, 8).getSchema()).contains("\"name\":\"Applied\"");
         SchemaMetadata latest = client.getLatestSchemaMetadata(deliveries);
         assertThat(latest.getId()).isEqualTo(SchemaIds.DELIVERY);
