@@ -54,7 +54,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- UpgradeIT uses the Avro compiler to generate the record classes of another release. -->
+      <!-- RollingUpgradeIT uses the Avro compiler to generate the record classes of another release. -->
       <groupId>org.apache.avro</groupId>
       <artifactId>avro-compiler</artifactId>
       <version>${avro.version}</version>

@@ -9,8 +9,7 @@ import org.apache.kafka.common.header.Headers;
 
 /**
  * The Kafka header {@code properties}, which carries an entity's properties as JSON in the Kafka topic
- * {@code entities}. The properties are a header because older releases ignore an unknown header, whereas a new Avro
- * field must be readable for one release before it may be written. Stateless.
+ * {@code entities}. Stateless.
  */
 public final class PropertiesHeader {
 

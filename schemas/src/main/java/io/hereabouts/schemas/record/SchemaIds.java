@@ -44,15 +44,9 @@ import org.apache.avro.Schema;
 /**
  * The fixed ids of all Avro schemas, which replace a schema registry.
  *
- * <p>The schema of an id never changes, so a schema that gains a field gets a new id. For rolling upgrades, a new id
- * must be readable for one release before it is written:
- *
- * <ol>
- *   <li>One release adds the new id to {@code NEXT}. That release reads the new schema, but still writes the old one.
- *   <li>The following release moves the new id to {@code CURRENT}, and the old id with its schema to {@code RETIRED}.
- * </ol>
- *
- * <p>Consecutive releases can therefore read each other's records, whichever process is upgraded first.
+ * <p>The schema of an id never changes. A schema that gains a field gets a new id in {@code CURRENT}, and the old id
+ * moves with its schema to {@code RETIRED}, so that the records of the previous release stay readable. A rolling
+ * upgrade is possible only if the previous release already had the new id in {@code NEXT}.
  */
 public final class SchemaIds {
 

@@ -15,32 +15,32 @@ import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lets the real version 3.0.0 store some state, runs the commands of the guide to upgrading, and checks that this
- * version continues from that state. The old version is built from the Git history, and kept in {@code target}.
+ * Lets the previous release store some state, runs the commands of the guide to upgrading, and checks that this version
+ * continues from that state. The previous release is built from the Git history, and kept in {@code target}.
  */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class UpgradeIT {
 
-    /** The last commit whose version is 3.0.0. */
-    private static final String OLD_COMMIT = "fb13c1ccf25686f8a1c44e54c5f0803b9880978e";
+    private static final String OLD_VERSION = "4.0.0";
 
-    private static final Path OLD_JARS = Path.of("target", "hereabouts-3.0.0").toAbsolutePath();
+    /** The commit of that release. */
+    private static final String OLD_COMMIT = "83847971278485ece75bf0f22392a297306226f4";
+
+    private static final Path OLD_JARS =
+            Path.of("target", "hereabouts-" + OLD_VERSION).toAbsolutePath();
     private static final Path ROOT = Path.of("../..").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long SESSION_SECONDS = 3_600;
@@ -50,7 +50,7 @@ class UpgradeIT {
 
     private final int mqttPort = Ports.free();
     private final int consolePort = Ports.free();
-    private final int kafkaPort = Ports.free();
+    private final int fieldPort = Ports.free();
 
     /** Whether the system has a security file, so that clients and commands must log in. */
     private boolean secured;
@@ -67,7 +67,7 @@ class UpgradeIT {
                     set -e
                     git -c safe.directory='*' -C "$ROOT" archive "$COMMIT" | tar -x \\
                         || { echo "This test needs the Git history; run 'git fetch --unshallow'"; exit 1; }
-                    mvn -B -q -Dquick package
+                    mvn -B -q -Dquick -pl cli -am package
                     rm -rf "$JARS.part"
                     mv cli/target/quick/hereabouts/lib "$JARS.part"
                     mv "$JARS.part" "$JARS"
@@ -78,46 +78,29 @@ class UpgradeIT {
     }
 
     @Test
-    void shouldRefuseTheOldKafkaDirectoryAndKeepEverythingUnderAnOwnKafka() throws Exception {
-        runOldVersion("kafka.port=" + kafkaPort);
-        Map<Path, String> before = describeData();
-
-        try (var up = new ShellCommand("hereabouts up --config hereabouts.properties", home, environment())) {
-            assertThat(up.awaitExit()).as("%s", up).isOne();
-            assertThat(up.output()).contains("was written by a newer Kafka", "upgrading.md");
+    void shouldUpgradeOneProcessAndAFieldEdge() throws Throwable {
+        runOldVersion("kafka.port=" + Ports.free());
+        try (ShellCommand field = startFieldEdge();
+                MqttTestClient bus = MqttTestClient.connected(fieldPort, "bus")) {
+            bus.publish("doors/12", AT_LEAST_ONCE, "from the journal", "entity", "site/12");
+            bus.disconnect();
+            stop(field);
         }
-        assertThat(describeData()).isEqualTo(before);
 
-        Files.writeString(
-                home.resolve("kafka-logback.xml"),
-                """
-                <configuration>
-                  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-                    <encoder><pattern>%msg%n</pattern></encoder>
-                  </appender>
-                  <logger name="kafka.server.KafkaRaftServer" level="INFO"/>
-                  <root level="WARN"><appender-ref ref="out"/></root>
-                </configuration>
-                """);
-        install("kafka-server-start.sh", OLD_JARS + "/*", "kafka.Kafka");
-        follow("Keep everything under your own Kafka", this::assertStateContinues);
-    }
-
-    @Test
-    void shouldCarryOverTheWorldModelTheRulesAndTheHistory() throws Exception {
-        runOldVersion("kafka.port=" + kafkaPort);
-
-        follow("Carry over the world model, the rules and the history", () -> {
-            awaitAnswer("/api/entities/site/13", "Treptow warehouse");
-            try (MqttTestClient device = client("device").connect()) {
-                device.publish("fleet/7", AT_LEAST_ONCE, AT_SITE_13);
+        upgrade("One process", () -> {
+            assertStateContinues();
+            try (MqttTestClient office = client("office");
+                    ShellCommand field = startFieldEdge()) {
+                assertThat(office.resumeSession(SESSION_SECONDS)).isTrue();
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(office.payloads()).as("%s", field).contains("from the journal"));
             }
-            assertHistoryContinues();
         });
     }
 
     @Test
-    void shouldUpgradeToSeparateProcessesWithPostgisAndASecurityFile() throws Exception {
+    void shouldUpgradeToSeparateProcessesWithPostgisAndASecurityFile() throws Throwable {
         secured = true;
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         Path password = Files.writeString(home.resolve("password"), database.password());
@@ -138,54 +121,56 @@ class UpgradeIT {
                                     database.url(),
                                     database.user(),
                                     password));
-            follow("Separate processes", this::assertStateContinues);
+            upgrade("Separate processes", this::assertStateContinues);
         }
     }
 
     private void runOldVersion(String storageSettings) throws Exception {
         writeOldConfiguration(storageSettings);
-        install("hereabouts", OLD_JARS + "/*", Hereabouts.class.getName());
+        install(OLD_JARS + "/*");
         assertThat(ShellCommand.run("hereabouts --version", home, environment()))
-                .contains("hereabouts 3.0.0");
+                .contains("hereabouts " + OLD_VERSION);
         if (secured) {
             writeOldSecurityFile();
         }
-        try (var old = new ShellCommand(
-                "hereabouts up --config hereabouts.properties --set rules.file=rules.yaml", home, environment())) {
-            await().atMost(TIMEOUT).until(() -> !old.isAlive() || old.output().contains("console: "));
-            assertThat(old.isAlive()).as("%s", old).isTrue();
+        try (ShellCommand up = start("up --config hereabouts.properties --set rules.file=rules.yaml", "console: ")) {
             createState();
-            follow("Export", () -> {});
-            assertThat(old.terminate()).as("%s", old).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
+            stop(up);
         }
-
-        install("hereabouts", System.getProperty("java.class.path"), Hereabouts.class.getName());
-        follow("Stop and back up", () -> {});
     }
 
-    /** Runs the commands of a section with free ports for Kafka, and then the check while their servers still run. */
-    private void follow(String heading, Runnable check) throws Exception {
-        String steps = section(heading).replace(":9092", ":" + kafkaPort).replace(":9093", ":" + Ports.free());
-        Files.writeString(home.resolve("steps.md"), steps + "## End");
+    /** Installs this version, follows a section of the guide, and runs the check while its servers still run. */
+    private void upgrade(String heading, Executable check) throws Throwable {
+        install(System.getProperty("java.class.path"));
+        Files.writeString(home.resolve("steps.md"), section("Stop and back up") + section(heading) + "## End");
         try (Walkthrough reader = new Walkthrough(home, "steps.md", environment())) {
             reader.followUntil("## End");
-            check.run();
+            check.execute();
         }
     }
 
-    /** Returns the permissions, the modification time and a checksum of everything in the data directory. */
-    private Map<Path, String> describeData() throws IOException {
-        Map<Path, String> described = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(home.resolve("data"))) {
-            for (Path file : files.toList()) {
-                int checksum = Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file));
-                described.put(
-                        file,
-                        PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + " "
-                                + Files.getLastModifiedTime(file) + " " + checksum);
-            }
+    private ShellCommand startFieldEdge() throws IOException {
+        return start(
+                "edge --set edge.mode=field --set data=bus --set http.port=0 --set mqtt.port=" + fieldPort
+                        + " --set field.uplink=mqtt://127.0.0.1:" + mqttPort,
+                "edge ready");
+    }
+
+    private ShellCommand start(String arguments, String whenReady) throws IOException {
+        var server = new ShellCommand("hereabouts " + arguments, home, environment());
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() -> !server.isAlive() || server.output().contains(whenReady));
+            assertThat(server.isAlive()).as("%s", server).isTrue();
+            return server;
+        } catch (RuntimeException | AssertionError e) {
+            server.close();
+            throw e;
         }
-        return described;
+    }
+
+    private static void stop(ShellCommand server) throws InterruptedException {
+        assertThat(server.terminate()).as("%s", server).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
     }
 
     private void writeOldConfiguration(String storageSettings) throws IOException {
@@ -202,8 +187,13 @@ class UpgradeIT {
         Files.writeString(
                 home.resolve("rules.yaml"),
                 """
-                publish: [{topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}]
+                publish:
+                  - {topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}
+                  - {topic: 'bikes/{id}', entity: 'bike/{id}', location: {lon: /lon, lat: /lat, time: /at}}
                 collections: {customers: {topic: 'fleet/#', geofences: {stages: [{categories: [site]}]}, distance: 50}}
+                silence: {quiet: {topic: 'fleet/#', after: 3600}}
+                alarms: {warm: {topic: 'fridges/#', raise: 'payload.celsius > 8'}}
+                aggregates: {parked: {collection: customers, topic: 'fleet/#', fields: {north: {max: payload.lat}}}}
                 history: {fleet: {topic: 'fleet/#'}}
                 """);
     }
@@ -232,7 +222,7 @@ class UpgradeIT {
         return (secured ? builder.credentials("ann", "secret") : builder).build();
     }
 
-    /** Leaves a van inside site 12, its visit, a retained message, and two offline sessions with queued messages. */
+    /** Leaves a van inside site 12, a raised alarm, a retained message, and two offline sessions with queues. */
     private void createState() throws Exception {
         Files.copy(ROOT.resolve("docs/examples/sites.csv"), home.resolve("sites.csv"));
         ShellCommand.run(
@@ -253,6 +243,7 @@ class UpgradeIT {
 
             device.publish("doors/12", EXACTLY_ONCE, "first", "entity", "site/12");
             device.publish("doors/12", EXACTLY_ONCE, "second", "entity", "site/12");
+            device.publish("fridges/14", AT_LEAST_ONCE, "{\"celsius\": 9}", "entity", "site/14");
             device.blocking()
                     .publish(MqttPackets.message("notice", AT_LEAST_ONCE, "kept")
                             .extend()
@@ -265,6 +256,8 @@ class UpgradeIT {
                 return !device.received().isEmpty();
             });
         }
+        awaitAnswer("/api/state?alarmed=true", "site/14");
+        awaitAnswer("/api/state?prefix=site/12", "\"north\":52.4868");
         awaitAnswer("/api/history/visits?entity=van/7", "site/12");
         awaitAnswer("/api/history/track/van/7", "52.4868");
     }
@@ -272,6 +265,7 @@ class UpgradeIT {
     private void assertStateContinues() {
         awaitAnswer("/api/entities/site/13", "Treptow warehouse");
         awaitAnswer("/api/state?prefix=van", "van/7", "site/12");
+        awaitAnswer("/api/state?alarmed=true", "site/14");
         try (MqttTestClient office = client("office");
                 MqttTestClient dispatcher = client("dispatcher");
                 MqttTestClient device = client("device").connect()) {
@@ -292,10 +286,7 @@ class UpgradeIT {
                         .containsExactly(EVENTS + "enter/site/12", EVENTS + "exit/site/12", EVENTS + "enter/site/13");
             });
         }
-        assertHistoryContinues();
-    }
-
-    private void assertHistoryContinues() {
+        awaitAnswer("/api/state?prefix=site/13", "\"north\":52.4937");
         awaitAnswer("/api/history/visits?entity=van/7", "site/12", "site/13");
         awaitAnswer("/api/history/track/van/7", "52.4868", "52.4937");
     }
@@ -306,16 +297,16 @@ class UpgradeIT {
                         assertThat(new Http(consolePort).get(request).body()).contains(parts));
     }
 
-    /** Puts a command on the path. The first word of its name selects the configuration of Logback. */
-    private void install(String command, String classPath, String mainClass) throws IOException {
+    /** Puts the command {@code hereabouts} on the path. */
+    private void install(String classPath) throws IOException {
         Path script = Files.writeString(
-                home.resolve(command),
+                home.resolve("hereabouts"),
                 """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \\
-                    -Dlogback.configurationFile=%s-logback.xml -cp '%s' %s "$@"
+                    -Dlogback.configurationFile=hereabouts-logback.xml -cp '%s' %s "$@"
                 """
-                        .formatted(command.replaceFirst("-.*", ""), classPath, mainClass));
+                        .formatted(classPath, Hereabouts.class.getName()));
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 

@@ -46,8 +46,7 @@ final class Walkthrough implements AutoCloseable {
     private static final Pattern ENDS_WITH_URL = Pattern.compile("console: http://.*:(\\d+)\\S*\\n\\z");
     private static final Pattern SUBSCRIBER = Pattern.compile("^(\\./hereabouts sub|mosquitto_sub) ");
     private static final Pattern KEEPS_RUNNING = Pattern.compile("^\\./hereabouts up\\b|\\s# .*(terminal|Ctrl-C)");
-    private static final Pattern READY =
-            Pattern.compile("(?m)^(console: |subscribed as |\\w+ ready\\b)|Kafka Server started");
+    private static final Pattern READY = Pattern.compile("(?m)^(console: |subscribed as |\\w+ ready\\b)");
     private static final int HTTP_PORT = 9400;
     private static final String WILDCARD = "…";
     private static final Duration OUTPUT_TIMEOUT = Duration.ofMinutes(3);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("chaos")
-class UpgradeIT {
+class RollingUpgradeIT {
 
     private static final int PER_SECOND = 200;
     private static final int PUBLICATIONS = 600;
