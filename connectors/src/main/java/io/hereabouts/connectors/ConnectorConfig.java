@@ -2,6 +2,7 @@ package io.hereabouts.connectors;
 
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The configuration of a sink or a source, from which the {@link Connector} is started. */
@@ -21,6 +22,6 @@ public interface ConnectorConfig {
      *
      * @throws ConnectorException if the user's Kafka topic or schema registry cannot be used
      */
-    Connector launch(StackSettings settings, MeterRegistry metrics)
+    Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws ConnectorException, InvalidSettingsException, InterruptedException;
 }

@@ -18,6 +18,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -226,7 +227,10 @@ class ConsoleTest {
 
     private static ConsoleConfig config(Map<String, String> settings) throws Exception {
         return ConsoleConfig.of(
-                Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to("127.0.0.1:1"), Map.of());
+                Settings.load(Optional.empty(), settings, Map.of()),
+                KafkaConnection.to("127.0.0.1:1"),
+                TopicCatalogue.withPartitions(12),
+                Map.of());
     }
 
     private static PhysicalEntity gate(String id, String wkt) {

@@ -132,7 +132,8 @@ public record FieldConfig(
                 settings.edge().locateEntities().isEmpty(),
                 "edge.locate-entities needs the world model, which a field edge does not have");
         // A field edge never contacts Kafka, so the address is a placeholder. It adopts no sessions either.
-        return EdgeConfig.of(id, settings, KafkaConnection.to("unused:0")).withoutAdoption();
+        return EdgeConfig.of(id, settings, KafkaConnection.to("unused:0"), Settings.topics(settings))
+                .withoutAdoption();
     }
 
     private static UplinkConfig uplink(StackSettings.Field field) throws InvalidSettingsException {

@@ -74,7 +74,7 @@ class EntitiesFeedIT {
     }
 
     @Test
-    void shouldReadButNotMirrorWithAnotherNumberOfPartitions() throws Exception {
+    void shouldReadWithAnotherNumberOfPartitions() throws Exception {
         TopicCatalogue topics = topics("other-count.");
         try (WorldWriter writer = WorldWriter.open(kafka, topics)) {
             writer.apply(ChangeSet.upsert(CITY));
@@ -88,8 +88,6 @@ class EntitiesFeedIT {
                 world.scan(read::add);
                 assertThat(read).hasSameSizeAs(CITY);
             }
-            assertThatThrownBy(() -> EntityMirror.requirePartitions(kafka, wrong))
-                    .hasMessageContaining("--set topics.partitions=3");
         }
     }
 

@@ -380,7 +380,7 @@ class RouterIT {
         TopicCatalogue more = new TopicCatalogue(broker.prefix() + "unequal.", 4, (short) 1, Duration.ofHours(1));
         assertThatThrownBy(() -> Router.launch(RouterConfig.defaults(kafka, more), new SimpleMeterRegistry()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("has 3 partitions, expected 4", "hereabouts topics expand --partitions 4");
+                .hasMessageContaining("has 3 partitions, expected 4");
     }
 
     @Test

@@ -42,7 +42,8 @@ public record TrackerConfig(
      *
      * @throws InvalidSettingsException with a line for each setting that is out of range
      */
-    public static TrackerConfig of(StackSettings settings, KafkaConnection kafka) throws InvalidSettingsException {
+    public static TrackerConfig of(StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
+            throws InvalidSettingsException {
         StackSettings.Tracker tracker = settings.tracker();
         List<String> problems = new ArrayList<>();
         if (tracker.retention().toSeconds() < 1) {
@@ -59,7 +60,7 @@ public record TrackerConfig(
         }
         return new TrackerConfig(
                 kafka,
-                Settings.topics(settings),
+                topics,
                 settings.data().resolve("tracker"),
                 Settings.descriptorLimits(settings),
                 new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),

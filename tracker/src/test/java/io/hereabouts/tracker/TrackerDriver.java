@@ -102,8 +102,10 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     private TopologyTestDriver open(Map<String, byte[]> stored) throws Exception {
-        TrackerConfig config =
-                TrackerConfig.of(Settings.load(Optional.empty(), Map.of(), Map.of()), KafkaConnection.to("unused:1"));
+        TrackerConfig config = TrackerConfig.of(
+                Settings.load(Optional.empty(), Map.of(), Map.of()),
+                KafkaConnection.to("unused:1"),
+                TopicCatalogue.withPartitions(12));
         Properties settings = new Properties();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
         EntityQuota quota = new EntityQuota(MAX_ENTITIES, 1);

@@ -1,5 +1,6 @@
 package io.hereabouts.cli.common;
 
+import io.hereabouts.cli.launcher.ExistingTopics;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -8,9 +9,11 @@ import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.writing.WorldTarget;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -31,13 +34,21 @@ public final class WorldAccess {
      */
     public static void kafka(StackSettings settings) throws FailedException, InvalidSettingsException {
         KafkaConnection kafka = Settings.kafka(settings);
+        TopicCatalogue topics = Settings.topics(settings);
         if (answersQuickly(kafka)) {
             return;
         }
-        KafkaDiagnosis diagnosis = KafkaDiagnosis.of(kafka, Settings.topics(settings));
+        KafkaDiagnosis diagnosis = KafkaDiagnosis.of(kafka, topics);
         if (diagnosis.usableBrokers() == 0) {
             throw new FailedException(String.join(". ", diagnosis.problems()));
         }
+    }
+
+    /** Checks that Kafka answers, like {@link #kafka}, and returns the catalog of its {@link ExistingTopics}. */
+    public static TopicCatalogue topics(StackSettings settings)
+            throws FailedException, InvalidSettingsException, InterruptedException, ExecutionException {
+        kafka(settings);
+        return ExistingTopics.read(Settings.kafka(settings), settings);
     }
 
     private static boolean answersQuickly(KafkaConnection kafka) {
@@ -64,8 +75,8 @@ public final class WorldAccess {
      * from Kafka.
      */
     public static WorldTarget target(StackSettings settings, Wiring wiring)
-            throws FailedException, InvalidSettingsException, WorldUnavailableException {
-        kafka(settings);
-        return wiring.worldTarget();
+            throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException,
+                    ExecutionException {
+        return wiring.with(topics(settings)).worldTarget();
     }
 }

@@ -6,6 +6,7 @@ import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.edges.EdgeOptions;
 import io.hereabouts.cli.edges.EdgesCommand;
+import io.hereabouts.cli.launcher.ExistingTopics;
 import io.hereabouts.cli.launcher.LatestEntity;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldIdentity;
@@ -50,12 +51,14 @@ final class Doctor {
     private static final String LOG_IN =
             "give -u and -P of a user who may subscribe and publish to hereabouts-doctor/#";
 
-    private final Wiring wiring;
     private final MqttOptions mqtt;
     private final List<Check> checks = new ArrayList<>();
 
     /** For each check that has failed or was skipped, the name of the failed check that is the cause. */
     private final Map<String, String> failedBecauseOf = new HashMap<>();
+
+    /** The check of the Kafka topics replaces this wiring by one with their partitions and retention. */
+    private Wiring wiring;
 
     private Optional<PhysicalEntity> entity = Optional.empty();
     private List<EdgeClient> leased = List.of();
@@ -151,6 +154,7 @@ final class Doctor {
     }
 
     private String topics() throws Exception {
+        wiring = wiring.with(ExistingTopics.read(wiring.kafka(), wiring.settings()));
         List<String> warnings = new ArrayList<>();
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics(), warnings::add)) {
             List<TopicSpec> installed = admin.installed();

@@ -101,9 +101,8 @@ public final class ExplainCommand implements Callable<Integer> {
         Question question = InputException.checked(
                 "--", () -> new Question(client, topic, entity, location, geofence, payload, publisher));
         StackSettings settings = options.settings();
-        Wiring wiring = Wiring.of(settings);
         Edges edges = options.find();
-        WorldAccess.kafka(settings);
+        Wiring wiring = Wiring.of(settings).with(WorldAccess.topics(settings));
         Explanation.Stack stack = new Explanation.Stack(
                 wiring.kafka(), wiring.topics(), settings.router().edgeTimeout());
         try (LazyWorld world = new LazyWorld(settings, wiring);

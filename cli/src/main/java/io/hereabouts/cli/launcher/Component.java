@@ -30,7 +30,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -115,7 +114,7 @@ public final class Component implements AutoCloseable {
             FieldConfig.requireUnused(settings);
         }
         if (kind == Kind.CONSOLE) {
-            ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+            ConsoleConfig.of(settings, wiring.kafka(), wiring.topics(), Map.of());
         }
         if (!isField && settings.rules().file().isPresent()) {
             throw new InvalidSettingsException(
@@ -195,7 +194,7 @@ public final class Component implements AutoCloseable {
     }
 
     private void startOnKafka(Kind kind, Wiring wiring) throws Exception {
-        Services services = awaitKafka(wiring);
+        Services services = services(awaitKafka(wiring));
         MeterRegistry metrics = endpoint.metrics();
         switch (kind) {
             case ROUTER -> services.router(metrics).awaitRunning(startTimeout());
@@ -214,19 +213,25 @@ public final class Component implements AutoCloseable {
         dependencies.addAll(services.dependencies());
     }
 
-    private Services awaitKafka(Wiring wiring) throws InterruptedException, TimeoutException {
+    /** Waits until the Kafka topics exist, and returns the configurations for them. */
+    private Wiring awaitKafka(Wiring wiring) throws Exception {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        return wiring.with(ExistingTopics.read(wiring.kafka(), settings));
+    }
+
+    private Services services(Wiring wiring) {
         Services services = new Services(wiring, health, started);
         services.serveSchemaRegistry(endpoint);
         health.starting(name, "is starting");
         return services;
     }
 
-    private void connector(ConnectorConfig config, Wiring wiring) throws Exception {
+    private void connector(ConnectorConfig config, Wiring configured) throws Exception {
+        Wiring wiring = config.needsKafka() ? awaitKafka(configured) : configured;
         if (config.needsKafka()) {
-            dependencies.addAll(awaitKafka(wiring).dependencies());
+            dependencies.addAll(services(wiring).dependencies());
         }
-        Connector connector = started.add(config.launch(settings, endpoint.metrics()));
+        Connector connector = started.add(config.launch(settings, wiring.topics(), endpoint.metrics()));
         health.watch(name, connector);
         List<String> reasons = Readiness.await(connector, startTimeout(), waits);
         if (!reasons.isEmpty()) {

@@ -7,6 +7,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
 import io.hereabouts.rules.store.RulesFile;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
@@ -17,6 +18,7 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
@@ -80,7 +82,7 @@ public final class EmbeddedStack implements AutoCloseable {
                     .map(at -> "connecting to Kafka at " + at)
                     .orElse("starting Kafka"));
             String servers = step("Kafka", () -> kafka(settings));
-            this.wiring = step("settings", () -> Wiring.of(settings, servers));
+            this.wiring = step("Kafka topics", () -> wiring(settings, servers));
             step("Kafka topics", this::topics);
             step("rules", this::storeRulesFile);
             if (!entities.isEmpty()) {
@@ -264,6 +266,13 @@ public final class EmbeddedStack implements AutoCloseable {
         EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(
                 settings.data().resolve("kafka"), settings.kafka().port()));
         return kafka.bootstrapServers();
+    }
+
+    private static Wiring wiring(StackSettings settings, String servers) throws Exception {
+        KafkaConnection kafka = Settings.kafka(settings, servers);
+        TopicCatalogue topics = ExistingTopics.read(kafka, settings);
+        ExistingTopics.requirePartitions(settings, topics);
+        return Wiring.of(settings, kafka, topics);
     }
 
     private List<String> topics() throws Exception {

@@ -23,7 +23,6 @@ import io.hereabouts.tracker.TrackerConfig;
 import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.WorldUnavailableException;
-import io.hereabouts.world.feed.EntityMirror;
 import io.hereabouts.world.postgis.PostgisConnection;
 import io.hereabouts.world.postgis.PostgisWorld;
 import io.hereabouts.world.writing.WorldTarget;
@@ -63,21 +62,20 @@ public record Wiring(
     }
 
     /**
-     * Builds the configurations for the Kafka that the settings name, or else for the embedded Kafka on this machine.
+     * Builds the configurations from the settings alone, for the Kafka that they name, or else for the embedded Kafka
+     * on this machine. To use the partitions or the retention of the Kafka topics, continue with {@link #with}.
      */
     public static Wiring of(StackSettings settings) throws InvalidSettingsException {
-        return of(settings, Settings.kafka(settings).bootstrapServers());
+        return of(settings, Settings.kafka(settings), Settings.topics(settings));
     }
 
-    /**
-     * Builds the configurations for a given Kafka.
-     *
-     * @param bootstrapServers the address of Kafka, which overrides the address in the settings
-     * @throws InvalidSettingsException with one line for each invalid setting
-     */
-    public static Wiring of(StackSettings settings, String bootstrapServers) throws InvalidSettingsException {
-        KafkaConnection kafka = Settings.kafka(settings, bootstrapServers);
-        TopicCatalogue topics = Settings.topics(settings);
+    /** Returns the same configurations for the Kafka topics that {@link ExistingTopics} has found. */
+    public Wiring with(TopicCatalogue existing) throws InvalidSettingsException {
+        return of(settings, kafka, existing);
+    }
+
+    static Wiring of(StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
+            throws InvalidSettingsException {
         Problems problems = new Problems();
         ResolverConfig resolver = problems.collect(() -> ResolverConfig.withDefaults(kafka, topics)
                 .withThreads(settings.resolver().threads())
@@ -90,17 +88,17 @@ public record Wiring(
         PostgisConnection postgis =
                 problems.collect(() -> postgis(settings.world().postgis()));
         RouterConfig router = problems.collect(() -> router(settings.router(), kafka, topics));
-        TrackerConfig tracker = problems.collect(() -> TrackerConfig.of(settings, kafka));
-        RecorderConfig recorder = problems.collect(() -> RecorderConfig.of(settings, kafka));
+        TrackerConfig tracker = problems.collect(() -> TrackerConfig.of(settings, kafka, topics));
+        RecorderConfig recorder = problems.collect(() -> RecorderConfig.of(settings, kafka, topics));
         problems.collect(
-                () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka));
+                () -> EdgeConfig.of(settings.edge().id().map(EdgeId::of).orElse(UNNAMED), settings, kafka, topics));
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, recorder, settings);
     }
 
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {
-        return EdgeConfig.of(id, settings, kafka);
+        return EdgeConfig.of(id, settings, kafka, topics);
     }
 
     /**
@@ -113,7 +111,6 @@ public record Wiring(
             WorldIdentity.MEMORY.register(this);
             return WorldTarget.toKafka(kafka, topics);
         }
-        EntityMirror.requirePartitions(kafka, topics);
         PostgisWorld world = PostgisWorld.open(postgis, resolution);
         try {
             WorldIdentity.of(world).register(this);

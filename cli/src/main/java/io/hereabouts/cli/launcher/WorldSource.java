@@ -110,7 +110,7 @@ public final class WorldSource implements AutoCloseable, HealthCheck {
             MeterRegistry metrics)
             throws IOException, InvalidSettingsException {
         return Console.launch(
-                ConsoleConfig.of(wiring.settings(), wiring.kafka(), mqttPorts),
+                ConsoleConfig.of(wiring.settings(), wiring.kafka(), wiring.topics(), mqttPorts),
                 world,
                 changes -> write(wiring, changes),
                 history,

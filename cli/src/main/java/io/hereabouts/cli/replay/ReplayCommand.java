@@ -28,6 +28,7 @@ import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -185,20 +187,20 @@ public final class ReplayCommand implements Callable<Integer> {
     }
 
     private PublicationSink sink(RowMapping read)
-            throws InputException, FailedException, InvalidSettingsException, SinkFailedException,
-                    InterruptedException {
+            throws InputException, FailedException, InvalidSettingsException, SinkFailedException, InterruptedException,
+                    ExecutionException {
         if (mqtt == null) {
             if (access.isEncrypted()) {
                 throw new InputException("--tls, --cafile, --cert and --key: these options need --mqtt");
             }
             StackSettings settings = options.load();
-            WorldAccess.kafka(settings);
+            TopicCatalogue topics = WorldAccess.topics(settings);
             PublicationSink sink = KafkaPublicationSink.open(
                     Settings.kafka(settings),
-                    Settings.topics(settings),
+                    topics,
                     settings.edge().locateEntities().orElse(List.of()));
             PrintWriter err = spec.commandLine().getErr();
-            return new EntityCheckingSink(sink, Settings.kafka(settings), Settings.topics(settings), warning -> {
+            return new EntityCheckingSink(sink, Settings.kafka(settings), topics, warning -> {
                 err.println("warning: " + warning);
                 err.flush();
             });

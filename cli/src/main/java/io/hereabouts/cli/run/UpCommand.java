@@ -50,7 +50,7 @@ public final class UpCommand implements Callable<Integer> {
         String secrets = options.load().data().resolve("secrets").toString();
         StackSettings settings = options.load(Map.of("webhooks.secrets-directory", secrets), Map.of());
         Wiring wiring = Wiring.of(settings);
-        ConsoleConfig.of(settings, wiring.kafka(), Map.of());
+        ConsoleConfig.of(settings, wiring.kafka(), wiring.topics(), Map.of());
         ClockWatchdog.start();
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         PrintWriter out = spec.commandLine().getOut();

@@ -5,6 +5,7 @@ import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.KafkaDiagnosis;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
+import io.hereabouts.cli.launcher.ExistingTopics;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
@@ -70,8 +71,8 @@ public final class TopicsCommand {
         public Integer call() throws Exception {
             StackSettings settings =
                     options.load(partitions == 0 ? Map.of() : Map.of("topics.partitions", String.valueOf(partitions)));
-            TopicCatalogue topics = Settings.topics(settings);
-            WorldAccess.kafka(settings);
+            TopicCatalogue topics = WorldAccess.topics(settings);
+            ExistingTopics.requirePartitions(settings, topics);
             List<String> warnings = new ArrayList<>();
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics, warnings::add)) {
                 TopicCatalogue current = admin.currentCatalogue();
@@ -124,8 +125,7 @@ public final class TopicsCommand {
         @Override
         public Integer call() throws Exception {
             StackSettings settings = options.load();
-            TopicCatalogue topics = Settings.topics(settings);
-            WorldAccess.kafka(settings);
+            TopicCatalogue topics = WorldAccess.topics(settings);
             List<String> warnings = new ArrayList<>();
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics, warnings::add)) {
                 Durability.warnings(Settings.kafka(settings), topics).forEach(findings::warn);

@@ -11,7 +11,6 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -81,21 +80,21 @@ final class TopicsPlanCommand implements Callable<Integer> {
     }
 
     private KafkaPlan installation(StackSettings settings, TopicCatalogue topics) throws Exception {
-        List<TopicSpec> deliveries = edges.deliveries(topics);
-        if (deliveries.isEmpty()) {
+        if (edges.deliveries(topics).isEmpty()) {
             findings.warn("the plan has no Kafka topic for an edge; name the edge.id of each edge with --edge");
         }
-        if (topics.replicationFactor() == 1) {
+        TopicCatalogue current = current(settings, topics);
+        if (current.replicationFactor() == 1) {
             findings.warn("topics.replication is 1; for production, add --set topics.replication=3");
         }
-        return KafkaPlan.ofInstallation(current(settings, topics), deliveries, principal, sinks, sources);
+        return KafkaPlan.ofInstallation(current, edges.deliveries(current), principal, sinks, sources);
     }
 
-    /** Asks Kafka for the current generation. A new installation may have no access to Kafka yet. */
+    /** Asks Kafka for the existing topics. A new installation may have no access to Kafka yet. */
     private TopicCatalogue current(StackSettings settings, TopicCatalogue topics) throws Exception {
         try {
-            WorldAccess.kafka(settings);
-            try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics)) {
+            TopicCatalogue existing = WorldAccess.topics(settings);
+            try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), existing)) {
                 return admin.currentCatalogue();
             }
         } catch (FailedException | ExecutionException e) {
@@ -105,11 +104,11 @@ final class TopicsPlanCommand implements Callable<Integer> {
         }
     }
 
-    private KafkaPlan expansion(StackSettings settings, TopicCatalogue topics, int count) throws Exception {
-        if (!edges.deliveries(topics).isEmpty() || !sinks.isEmpty() || !sources.isEmpty()) {
+    private KafkaPlan expansion(StackSettings settings, TopicCatalogue configured, int count) throws Exception {
+        if (!edges.deliveries(configured).isEmpty() || !sinks.isEmpty() || !sources.isEmpty()) {
             throw new InputException("--expand-to cannot be combined with --edge, --sink or --source");
         }
-        WorldAccess.kafka(settings);
+        TopicCatalogue topics = WorldAccess.topics(settings);
         Generations now = GenerationsTopic.read(Settings.kafka(settings), topics, READ_TIMEOUT);
         if (count <= now.current().partitions()) {
             throw new InputException("--expand-to is " + count + ", expected more than the current "

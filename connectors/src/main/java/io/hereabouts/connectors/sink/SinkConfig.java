@@ -11,6 +11,7 @@ import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,8 @@ public record SinkConfig(
     }
 
     @Override
-    public Connector launch(StackSettings settings, MeterRegistry metrics)
+    public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws ConnectorException, InvalidSettingsException, InterruptedException {
-        return Sink.launch(this, Settings.kafka(settings), Settings.topics(settings), metrics);
+        return Sink.launch(this, Settings.kafka(settings), topics, metrics);
     }
 }

@@ -63,7 +63,8 @@ public record ConsoleConfig(
      * @param mqttPorts the actual ports of the edge that runs in this process, or an empty map if there is no such edge
      * @throws InvalidSettingsException if any setting is invalid; the exception names each invalid setting
      */
-    public static ConsoleConfig of(StackSettings settings, KafkaConnection kafka, Map<MqttListener, Integer> mqttPorts)
+    public static ConsoleConfig of(
+            StackSettings settings, KafkaConnection kafka, TopicCatalogue topics, Map<MqttListener, Integer> mqttPorts)
             throws InvalidSettingsException {
         StackSettings.Console console = settings.console();
         Problems problems = new Problems();
@@ -98,7 +99,7 @@ public record ConsoleConfig(
                 settings.rules().file(),
                 settings.webhooks().secretsDirectory(),
                 kafka,
-                Settings.topics(settings),
+                topics,
                 settings.router().edgeTimeout(),
                 problems.collect(() -> Settings.positionMaxAge(settings)));
         problems.throwIfAny();

@@ -9,6 +9,7 @@ import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -97,6 +98,7 @@ class HistoryApiTest {
         ConsoleConfig config = ConsoleConfig.of(
                 Settings.load(Optional.empty(), Map.of("console.port", "0"), Map.of()),
                 KafkaConnection.to("127.0.0.1:1"),
+                TopicCatalogue.withPartitions(12),
                 Map.of());
         return Console.launch(config, world, changes -> {}, new HistoryQueries(database), new SimpleMeterRegistry());
     }

@@ -10,6 +10,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.security.AccessControl;
 import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator;
@@ -74,6 +75,7 @@ class LoginsTest {
                                 TOOL),
                         Map.of()),
                 KafkaConnection.to("127.0.0.1:1"),
+                TopicCatalogue.withPartitions(12),
                 Map.of());
         Clock clock = Clock.systemUTC();
         AccessControl access = started.add(AccessControl.open(

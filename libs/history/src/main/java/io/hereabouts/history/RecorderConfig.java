@@ -34,7 +34,8 @@ public record RecorderConfig(
      *
      * @throws InvalidSettingsException if a setting is out of range
      */
-    public static RecorderConfig of(StackSettings settings, KafkaConnection kafka) throws InvalidSettingsException {
+    public static RecorderConfig of(StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
+            throws InvalidSettingsException {
         Duration keep = settings.history().keepEvents();
         long days = keep.toDays();
         if (days < 1 || days > HistoryRule.MAX_KEEP_DAYS || !keep.equals(Duration.ofDays(days))) {
@@ -48,7 +49,7 @@ public record RecorderConfig(
         }
         return new RecorderConfig(
                 kafka,
-                Settings.topics(settings),
+                topics,
                 Settings.descriptorLimits(settings),
                 new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
                 (int) days,

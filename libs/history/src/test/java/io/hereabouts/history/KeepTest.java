@@ -10,6 +10,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -70,6 +71,8 @@ class KeepTest {
 
     private static RecorderConfig config(Map<String, String> settings) throws InvalidSettingsException {
         return RecorderConfig.of(
-                Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to("localhost:9092"));
+                Settings.load(Optional.empty(), settings, Map.of()),
+                KafkaConnection.to("localhost:9092"),
+                TopicCatalogue.withPartitions(12));
     }
 }

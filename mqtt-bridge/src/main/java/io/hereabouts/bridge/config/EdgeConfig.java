@@ -161,12 +161,12 @@ public record EdgeConfig(
     /**
      * Creates the configuration from the user's settings, and reads the password files that they name.
      *
-     * @throws InvalidSettingsException if the settings of Kafka topics or descriptors are invalid
+     * @throws InvalidSettingsException if the settings of descriptors are invalid
      * @throws IllegalArgumentException naming every other setting that is wrong
      */
-    public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka)
+    public static EdgeConfig of(EdgeId edge, StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
             throws InvalidSettingsException {
-        return builder(edge, kafka, Settings.topics(settings))
+        return builder(edge, kafka, topics)
                 .listen(Listeners.of(settings.mqtt()))
                 // The sessions of a silent edge must be adopted before a resolver removes that edge.
                 .adoptAfter(Collections.min(

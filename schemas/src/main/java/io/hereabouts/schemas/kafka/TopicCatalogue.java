@@ -411,19 +411,10 @@ public record TopicCatalogue(
      */
     public String wrongPartitions(TopicSpec topic, int found) {
         String wrong = "has " + found + " partitions, expected " + topic.partitions();
-        boolean isSet = List.of(publications(), filters(), entities()).contains(topic.name());
-        String set = wrong + ": set topics.partitions=" + found;
-        String expand = "run 'hereabouts topics expand --partitions " + Math.max(found, topic.partitions()) + "'";
-        if (isSet && found > 0 && found < topic.partitions()) {
-            return set + " and " + expand;
-        }
-        boolean mayExpand =
-                isSet && !topic.name().equals(entities()) && generation().number() == 1;
-        return mayExpand && found > topic.partitions()
-                ? set
-                        + " if the topic was created with that number; if partitions were added"
-                        + " later, messages are misrouted, so recreate the topic"
-                        + " (docs/guides/operations.md) and " + expand
+        boolean isRouted = List.of(publications(), filters()).contains(topic.name());
+        return isRouted && generation().number() == 1 && found > topic.partitions()
+                ? wrong + ": if partitions were added, messages are misrouted, so recreate the topic"
+                        + " (docs/guides/operations.md) and run 'hereabouts topics expand --partitions " + found + "'"
                 : wrong;
     }
 

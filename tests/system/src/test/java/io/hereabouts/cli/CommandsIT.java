@@ -134,9 +134,9 @@ class CommandsIT {
         CommandResult check = kafka("topics", "check");
         assertThat(check.code()).isZero();
         assertThat(check.err()).startsWith("warning: Kafka has one broker");
-        CommandResult other = kafka("topics", "check", "--set", "topics.partitions=5");
+        CommandResult other = kafka("topics", "check", "--set", "topics.retention=5d");
         assertThat(other.code()).isEqualTo(1);
-        assertThat(other.out()).contains("hereabouts.publications: has 12 partitions, expected 5");
+        assertThat(other.out()).contains("hereabouts.publications: retention.ms is 86400000, expected 432000000");
         assertThat(kafka("topics", "init").out()).doesNotContain("created");
     }
 

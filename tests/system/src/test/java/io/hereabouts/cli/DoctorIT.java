@@ -383,7 +383,8 @@ class DoctorIT {
     }
 
     private void applyRules(String example) throws Exception {
-        Wiring.of(Settings.load(Optional.empty(), Map.of(), Map.of()), kafka.bootstrapServers())
+        Wiring.of(Settings.load(
+                        Optional.empty(), Map.of("kafka.bootstrap-servers", kafka.bootstrapServers()), Map.of()))
                 .applyRules(Files.readString(Path.of("../../docs/examples", example)));
     }
 

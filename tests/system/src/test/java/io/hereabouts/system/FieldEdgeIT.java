@@ -878,20 +878,13 @@ class FieldEdgeIT {
                 """
                         .formatted(Passwords.cheapHash("secret-password")));
         Map<String, String> settings = new HashMap<>(key.settings());
-        settings.putAll(Map.of(
-                "mqtt.listeners",
-                "tls",
-                "mqtt.tls.port",
-                "0",
-                "security.file",
-                file.toString(),
-                "topics.prefix",
-                stack.kafka.topics.prefix(),
-                "topics.partitions",
-                "3"));
+        settings.putAll(Map.of("mqtt.listeners", "tls", "mqtt.tls.port", "0", "security.file", file.toString()));
         Edge secured = stack.add(Edge.launch(
                 EdgeConfig.of(
-                        EdgeId.of("secured"), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka),
+                        EdgeId.of("secured"),
+                        Settings.load(Optional.empty(), settings, Map.of()),
+                        stack.kafka.kafka,
+                        stack.kafka.topics),
                 new SimpleMeterRegistry()));
         BiFunction<String, String, String[]> as = (user, host) -> new String[] {
             "field.uplink=mqtts://" + host + ":" + secured.port(),

@@ -554,10 +554,12 @@ class NamedSubscriptionIT {
     private Edge edge(String id, String... more) throws Exception {
         Map<String, String> settings = new HashMap<>(Map.of("security.reload", "100ms", "mqtt.port", "0"));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
-        settings.put("topics.prefix", stack.kafka.topics.prefix());
-        settings.put("topics.partitions", "3");
         return stack.kafka.add(Edge.launch(
-                EdgeConfig.of(EdgeId.of(id), Settings.load(Optional.empty(), settings, Map.of()), stack.kafka.kafka),
+                EdgeConfig.of(
+                        EdgeId.of(id),
+                        Settings.load(Optional.empty(), settings, Map.of()),
+                        stack.kafka.kafka,
+                        stack.kafka.topics),
                 new SimpleMeterRegistry()));
     }
 

@@ -134,7 +134,6 @@ class OwnCityIT {
         try (ChildProcess replay = Jvm.of("replay", Hereabouts.class)
                 .small(256)
                 .arguments("replay", positions, "--mapping", "../../docs/examples/austin-buses.json", "--kafka", kafka)
-                .arguments("--set", "topics.partitions=2")
                 .start()) {
             assertThat(replay.awaitExit(Duration.ofMinutes(2)))
                     .as(replay.output())

@@ -23,6 +23,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.rules.store.RulesStore;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.Audit;
@@ -263,14 +264,19 @@ class RulesIT {
 
         CountDownLatch mayResolve = new CountDownLatch(1);
         Tracker tracker = cluster.add(Tracker.launch(
-                TrackerConfig.of(settings, cluster.kafka), resolvingAfter(mayResolve), new SimpleMeterRegistry()));
+                TrackerConfig.of(settings, cluster.kafka, Settings.topics(settings)),
+                resolvingAfter(mayResolve),
+                new SimpleMeterRegistry()));
         await().untilAsserted(() -> assertThat(status().findValuesAsText("refusal"))
                 .hasSize(2)
                 .allMatch(why -> why.contains("reports: unknown key")));
         assertThat(status().at("/processes/0/version").asLong()).isEqualTo(valid);
         assertThat(tracker.notReady()).containsExactly("is resolving the geofences of its collections");
         mayResolve.countDown();
-        cluster.add(Recorder.launch(RecorderConfig.of(settings, cluster.kafka), history, new SimpleMeterRegistry()));
+        cluster.add(Recorder.launch(
+                RecorderConfig.of(settings, cluster.kafka, Settings.topics(settings)),
+                history,
+                new SimpleMeterRegistry()));
 
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
                         ann.expect(200, "GET", "events", "").findValuesAsText("event"))
@@ -322,7 +328,7 @@ class RulesIT {
     }
 
     private URI startConsole() throws Exception {
-        ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Map.of());
+        ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Settings.topics(settings), Map.of());
         return cluster.add(Console.launch(
                         config, world, world::apply, new HistoryQueries(history), new SimpleMeterRegistry()))
                 .url();

@@ -157,7 +157,11 @@ class StateApiIT {
                 IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
         HistoryQueries history = new HistoryQueries(started.add(HistoryDatabase.embedded(directory)));
         console = started.add(Console.launch(
-                        ConsoleConfig.of(settings, kafka, Map.of()), world, changes -> {}, history, metrics))
+                        ConsoleConfig.of(settings, kafka, Settings.topics(settings), Map.of()),
+                        world,
+                        changes -> {},
+                        history,
+                        metrics))
                 .url();
         admin = as("admin");
     }

@@ -164,7 +164,7 @@ class TrackerTruncationIT {
         services.add(Recorder.launch(wiring.recorder(), history, metrics));
         RowMapping mapping = RowMapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"to\": \"cargo\"}");
         services.add(new KafkaSourceConfig("test", new UserTopic(READINGS, false), mapping, null, 0, false, null)
-                .launch(wiring.settings(), metrics));
+                .launch(wiring.settings(), wiring.topics(), metrics));
         return services;
     }
 

@@ -11,6 +11,7 @@ import io.hereabouts.runtime.kafka.TransactionInspector;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.tracker.Tracker;
@@ -46,8 +47,9 @@ class DamagedStoreIT {
         try (TestKafka shared = TestKafka.shared()) {
             Map<String, String> settings =
                     Map.of("topics.prefix", shared.prefix(), "topics.partitions", "9", "data", directory.toString());
-            TrackerConfig config = TrackerConfig.of(
-                    Settings.load(Optional.empty(), settings, Map.of()), KafkaConnection.to(shared.bootstrapServers()));
+            StackSettings loaded = Settings.load(Optional.empty(), settings, Map.of());
+            TrackerConfig config =
+                    TrackerConfig.of(loaded, KafkaConnection.to(shared.bootstrapServers()), Settings.topics(loaded));
             publishEntities(config);
             runUntilAllEntitiesAreStored(config);
             Path tasks = config.stateDirectory().resolve(config.topics().trackerGroup());

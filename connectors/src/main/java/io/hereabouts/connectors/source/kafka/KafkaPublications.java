@@ -28,9 +28,9 @@ final class KafkaPublications implements BatchPublisher.Opener {
     private final List<Category> located;
     private @Nullable EntityCheckingSink checking;
 
-    KafkaPublications(StackSettings settings) throws InvalidSettingsException {
+    KafkaPublications(StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
         this.kafka = Settings.kafka(settings);
-        this.topics = Settings.topics(settings);
+        this.topics = topics;
         this.located = settings.edge().locateEntities().orElse(List.of());
     }
 

@@ -72,13 +72,13 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         this.follower = new TopicFollower(reader, this);
     }
 
-    static KafkaSource launch(KafkaSourceConfig config, StackSettings settings, MeterRegistry metrics)
+    static KafkaSource launch(
+            KafkaSourceConfig config, StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws ConnectorException, InvalidSettingsException, InterruptedException {
         if (config.registry() != null) {
             config.registry().check();
         }
         KafkaConnection kafka = Settings.kafka(settings);
-        TopicCatalogue topics = Settings.topics(settings);
         config.topic().require(kafka, topics);
         String topic = config.topic().name();
         String group = topics.sourceGroups(topic) + config.id();
@@ -94,7 +94,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         Producer<byte[], byte[]> deadLetters = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
         BatchPublisher publisher = new BatchPublisher(
                 new SourceRecords(config, names),
-                new KafkaPublications(settings),
+                new KafkaPublications(settings, topics),
                 deadLetters::send,
                 topics.deadLetters(),
                 metrics);

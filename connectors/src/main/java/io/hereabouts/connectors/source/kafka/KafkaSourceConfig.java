@@ -8,6 +8,7 @@ import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,8 @@ public record KafkaSourceConfig(
     }
 
     @Override
-    public Connector launch(StackSettings settings, MeterRegistry metrics)
+    public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws ConnectorException, InvalidSettingsException, InterruptedException {
-        return KafkaSource.launch(this, settings, metrics);
+        return KafkaSource.launch(this, settings, topics, metrics);
     }
 }

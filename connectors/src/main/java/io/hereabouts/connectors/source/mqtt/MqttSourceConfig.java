@@ -6,6 +6,7 @@ import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -40,7 +41,7 @@ public record MqttSourceConfig(
     }
 
     @Override
-    public Connector launch(StackSettings settings, MeterRegistry metrics) {
+    public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics) {
         return MqttSource.launch(this, metrics);
     }
 

@@ -187,7 +187,8 @@ public final class Settings {
     }
 
     /**
-     * Returns the names and specifications of the Kafka topics, according to the settings {@code topics.*}.
+     * Returns the names and specifications of the Kafka topics, according to the settings {@code topics.*} alone. The
+     * partitions, replicas and retention of existing Kafka topics can differ, so a command reads these from Kafka.
      *
      * @throws InvalidSettingsException if one of these settings is invalid
      */
@@ -195,7 +196,10 @@ public final class Settings {
         StackSettings.Topics t = settings.topics();
         try {
             return new TopicCatalogue(
-                    t.prefix(), t.partitions(), t.replication(), t.retention().orElse(Duration.ofDays(1)));
+                    t.prefix(),
+                    t.partitions().orElse(12),
+                    t.replication(),
+                    t.retention().orElse(Duration.ofDays(1)));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingsException(List.of(String.valueOf(e.getMessage())));
         }

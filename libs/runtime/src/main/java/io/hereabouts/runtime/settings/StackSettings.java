@@ -89,18 +89,17 @@ public interface StackSettings {
         String prefix();
 
         /**
-         * The initial number of partitions of the Kafka topics {@code publications}, {@code filters} and
-         * {@code entities}.
+         * The number of partitions with which the Kafka topics {@code publications}, {@code filters} and
+         * {@code entities} are created. The default is 12.
          */
-        @WithDefault("12")
-        int partitions();
+        Optional<Integer> partitions();
 
         @WithDefault("1")
         short replication();
 
         /**
          * The time for which Kafka keeps publications. Deliveries that an offline session needs are kept seven times as
-         * long. The default is one day, but only an explicit value shortens the retention of existing Kafka topics.
+         * long. The default is the retention of the existing Kafka topics, or else one day.
          */
         Optional<Duration> retention();
     }

@@ -46,8 +46,7 @@ class TopicAdminIT {
                     .contains("missing");
 
             assertThat(admin.check(more.fixed()))
-                    .contains(topics.publications() + ": has 3 partitions, expected 4: set topics.partitions=3 and run"
-                            + " 'hereabouts topics expand --partitions 4'")
+                    .contains(topics.publications() + ": has 3 partitions, expected 4")
                     .contains(topics.publications() + ": retention.ms is 86400000, expected 172800000");
         }
     }

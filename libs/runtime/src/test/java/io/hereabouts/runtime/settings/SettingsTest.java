@@ -28,7 +28,7 @@ class SettingsTest {
         assertThat(settings.mqtt().host()).isEqualTo("127.0.0.1");
         assertThat(settings.http().host()).isEqualTo("127.0.0.1");
         assertThat(settings.mqtt().port()).isEqualTo(1883);
-        assertThat(settings.topics().partitions()).isEqualTo(12);
+        assertThat(settings.topics().partitions()).isEmpty();
         assertThat(settings.edge().publishTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(settings.kafka().bootstrapServers()).isEmpty();
         assertThat(settings.world().kind()).isEqualTo(StackSettings.Kind.MEMORY);
@@ -53,7 +53,7 @@ class SettingsTest {
                         "HEREABOUTS_EDGE_STRICT_ENTITIES", "true"));
 
         assertThat(settings.mqtt().port()).isEqualTo(3);
-        assertThat(settings.topics().partitions()).isEqualTo(5);
+        assertThat(settings.topics().partitions()).contains(5);
         assertThat(settings.topics().retention()).contains(Duration.ofDays(7));
         assertThat(settings.edge().strictEntities()).isTrue();
         assertThat(settings.kafka().settings()).containsEntry("security.protocol", "SSL");

@@ -64,19 +64,6 @@ public final class EntityMirror implements EntityReplica {
         }
     }
 
-    /**
-     * Checks that {@link #sync} would write to the right partitions. Call this method before changing the world model,
-     * so that a wrong setting does not leave PostGIS and Kafka different.
-     *
-     * @throws org.apache.kafka.common.KafkaException if {@code topics.partitions} differs from the Kafka topic
-     */
-    public static void requirePartitions(KafkaConnection kafka, TopicCatalogue topics) {
-        try (TopicReader reader = TopicReader.open(kafka.consumer("hereabouts-entities-mirror"))) {
-            WorldWriter.requirePartitions(
-                    topics.entities(), reader.partitionsOf(topics.entities()).size(), topics.entityPartitions());
-        }
-    }
-
     @Override
     public void read(Records records) {
         upserted = 0;

@@ -100,16 +100,11 @@ public final class WorldWriter implements AutoCloseable {
     /**
      * Opens a writer, and fences any other writer of the same Kafka topic.
      *
-     * @throws KafkaException if Kafka does not answer in time, or the topic does not have the configured number of
-     *     partitions
+     * @throws KafkaException if Kafka does not answer in time
      */
     public static WorldWriter open(KafkaConnection kafka, TopicCatalogue topics) {
         WorldWriter writer = new WorldWriter(kafka, topics);
         try {
-            requirePartitions(
-                    topics.entities(),
-                    writer.written.consumer().partitionsFor(topics.entities()).size(),
-                    topics.entityPartitions());
             writer.producer.initTransactions();
             writer.skipUsedVersions();
             return writer;
@@ -143,21 +138,6 @@ public final class WorldWriter implements AutoCloseable {
                 var unused = producer.send(new ProducerRecord<>(topics.entities(), 0, Keys.probe(), null));
             }
             commit();
-        }
-    }
-
-    /**
-     * Throws if the Kafka topic does not have the configured number of partitions. If the configured number were too
-     * high, the writer would wait for partitions that do not exist. If it were too low, the writer would write entities
-     * to the wrong partitions.
-     *
-     * @param actual the number of partitions in Kafka, or 0 if the broker does not know the topic yet
-     */
-    static void requirePartitions(String topic, int actual, int configured) {
-        if (actual != 0 && actual != configured) {
-            throw new KafkaException(
-                    "Kafka topic " + topic + " has " + actual + " partitions, but topics.partitions is " + configured
-                            + "; add --set topics.partitions=" + actual);
         }
     }
 
