@@ -10,11 +10,11 @@ import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.runtime.settings.DurationConverter;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -96,7 +96,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new InputException("--rate is " + rate + ", expected 1 to 10000");
         }
         ClockWatchdog.start();
-        Path directory = Files.createTempDirectory("hereabouts-demo");
+        Path directory = TemporaryFiles.createDirectory("demo");
         CountDownLatch end = new CountDownLatch(1);
         ShutdownHook shutdown = ShutdownHook.onSignal(end::countDown);
         try {

@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ final class ReadingSort implements AutoCloseable {
             throw new IOException("the rows need more than " + MAX_RUNS + " times the memory for sorting ("
                     + (memory >> 20) + " MiB): raise --sort-memory, or sort each file by time and pass --sorted");
         }
-        Path file = Files.createTempFile(directory, "hereabouts-replay-", ".sort");
+        Path file = TemporaryFiles.createFile(directory, "replay");
         files.add(file);
         inMemory.sort(ReplayedReading.BY_TIME);
         SortRun.write(file, inMemory);

@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +81,7 @@ public record ReplayConfig(
                 false,
                 null,
                 DEFAULT_SORT_MEMORY,
-                Path.of(System.getProperty("java.io.tmpdir", ".")),
+                TemporaryFiles.DIRECTORY,
                 UserPropertyNames.DEFAULT);
     }
 

@@ -2,6 +2,7 @@ package io.hereabouts.console.upload;
 
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.GtfsFeed;
 import io.hereabouts.world.importing.ReadProgress;
@@ -76,7 +77,7 @@ final class Upload {
     private final String owner;
     private final String name;
     private final long size;
-    private final Path file = UploadFiles.create(UploadFiles.DIRECTORY);
+    private final Path file = TemporaryFiles.createFile(TemporaryFiles.DIRECTORY, "upload");
     private final AtomicReference<Object> currentReading = new AtomicReference<>(new Object());
     private volatile Progress progress = new Progress("receiving", 0);
     private long received;
@@ -155,7 +156,7 @@ final class Upload {
     }
 
     private void gunzip() throws IOException {
-        Path plain = UploadFiles.create(UploadFiles.DIRECTORY);
+        Path plain = TemporaryFiles.createFile(TemporaryFiles.DIRECTORY, "upload");
         try {
             try (InputStream in = CountedFile.open(file, ReadProgress.NONE);
                     OutputStream out = Files.newOutputStream(plain)) {

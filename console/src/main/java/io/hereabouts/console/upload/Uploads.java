@@ -30,10 +30,6 @@ final class Uploads implements AutoCloseable {
             })
             .build();
 
-    Uploads() {
-        UploadFiles.deleteAbandoned(UploadFiles.DIRECTORY);
-    }
-
     /**
      * Begins an upload and returns its id. If the user already has {@link #MAX_PER_USER} uploads, the longest idle one
      * is deleted, so that uploads abandoned in closed browser tabs do not lock the user out.

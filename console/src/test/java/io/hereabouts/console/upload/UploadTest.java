@@ -7,14 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.world.importing.guess.ImportChoices;
 import io.hereabouts.world.importing.guess.ImportGuess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class UploadTest {
 
@@ -60,19 +56,6 @@ class UploadTest {
         } finally {
             upload.delete();
         }
-    }
-
-    @Test
-    void shouldDeleteOnlyTheFilesOfEndedProcesses(@TempDir Path directory) throws IOException {
-        Path current = UploadFiles.create(directory);
-        Path unrelated = Files.createFile(directory.resolve("hereabouts-upload-notes.txt"));
-        Files.createFile(directory.resolve("hereabouts-upload-" + Integer.MAX_VALUE + "-1"));
-        // The old modification time simulates a file of an earlier process that had the same process id.
-        Files.setLastModifiedTime(UploadFiles.create(directory), FileTime.fromMillis(0));
-
-        UploadFiles.deleteAbandoned(directory);
-
-        assertThat(directory.toFile().listFiles()).containsExactlyInAnyOrder(current.toFile(), unrelated.toFile());
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.hereabouts.perf.harness;
 
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ public final class TempDirectory implements AutoCloseable {
 
     public static TempDirectory create() throws MeasurementException {
         try {
-            return new TempDirectory(Files.createTempDirectory("hereabouts-perf-"));
+            return new TempDirectory(TemporaryFiles.createDirectory("perf"));
         } catch (IOException e) {
             throw new MeasurementException("cannot create a temporary directory", e);
         }

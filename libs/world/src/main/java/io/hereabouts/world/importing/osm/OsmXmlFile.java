@@ -1,5 +1,6 @@
 package io.hereabouts.world.importing.osm;
 
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.ImportRules;
@@ -52,7 +53,7 @@ public record OsmXmlFile(Path file, ImportRules rules) implements LocalFile {
 
     @Override
     public FeatureReader open(ReadProgress progress) throws IOException {
-        Path pbf = Files.createTempFile("hereabouts-", ".osm.pbf");
+        Path pbf = TemporaryFiles.createFile(TemporaryFiles.DIRECTORY, "osm");
         pbf.toFile().deleteOnExit();
         try {
             try (InputStream in = CountedFile.open(file, progress);
