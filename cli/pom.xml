@@ -197,18 +197,6 @@
                   </arguments>
                 </configuration>
               </execution>
-              <execution>
-                <id>completion</id>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <phase>prepare-package</phase>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-Dpicocli.autocomplete.systemExitOnError -classpath %classpath picocli.AutoComplete -f
-                    -o "${project.build.directory}/hereabouts.bash" io.hereabouts.cli.Hereabouts</commandlineArgs>
-                </configuration>
-              </execution>
             </executions>
           </plugin>
           <plugin>

@@ -23,10 +23,6 @@
       <source>${project.build.directory}/sbom.cdx.json</source>
     </file>
     <file>
-      <source>${project.build.directory}/hereabouts.bash</source>
-      <outputDirectory>completion</outputDirectory>
-    </file>
-    <file>
       <source>src/main/systemd/hereabouts@.service</source>
       <outputDirectory>systemd</outputDirectory>
     </file>

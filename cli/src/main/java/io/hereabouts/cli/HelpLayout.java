@@ -28,7 +28,7 @@ final class HelpLayout {
             new Group("Work with your data", "world", "rules", "resolve", "replay", "sink", "source"),
             new Group("Find problems", "doctor", "explain", "clients", "edges", "devices"),
             new Group("Run a cluster", "topics", "edge", "router", "resolver", "tracker", "console"),
-            new Group("Other tools", "password", "overlay", "perf"));
+            new Group("Other tools", "password", "overlay", "completion", "perf"));
 
     private HelpLayout() {}
 
@@ -68,7 +68,7 @@ final class HelpLayout {
             for (String name : group.commands()) {
                 CommandSpec command =
                         Objects.requireNonNull(help.subcommands().get(name)).commandSpec();
-                text.append("  %-10s%s%n".formatted(name, command.usageMessage().description()[0]));
+                text.append("  %-12s%s%n".formatted(name, command.usageMessage().description()[0]));
             }
         }
         return text.toString();

@@ -43,7 +43,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 @Command(
         name = "hereabouts",
-        modelTransformer = CommandTree.class,
         description = "Spatially aware publish/subscribe for MQTT 5 on Kafka.",
         subcommands = {
             DemoCommand.class,
@@ -72,6 +71,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ReplayCommand.class,
             SinkCommand.class,
             SourceCommand.class,
+            CompletionCommand.class,
             PerfPlaceholder.class,
         },
         footer = {
@@ -119,7 +119,6 @@ public final class Hereabouts {
         CommandLine commands = new CommandLine(new Hereabouts());
         for (Class<?> type : more) {
             CommandLine command = new CommandLine(type);
-            CommandTree.addHelp(command.getCommandSpec(), false);
             commands.getCommandSpec().removeSubcommand(command.getCommandName());
             commands.addSubcommand(command);
         }
@@ -136,18 +135,30 @@ public final class Hereabouts {
         for (Class<?> type : root.subcommands()) {
             if (type != HelpCommand.class
                     && type.getAnnotation(Command.class).name().equals(name)) {
-                CommandLine commands = new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(type);
-                CommandTree.addHelp(commands.getCommandSpec(), true);
-                return configured(commands);
+                return configured(new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(type));
             }
         }
         return commandLine();
     }
 
     private static CommandLine configured(CommandLine commands) {
+        addHelp(commands.getCommandSpec(), true);
         return commands.setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Hereabouts::wrongUse)
                 .setExecutionExceptionHandler(Hereabouts::failed);
+    }
+
+    /**
+     * Adds the help layout, {@code --help} and {@code --version} to a command and its subcommands. Commands that are
+     * MQTT clients declare {@code --help} themselves, because their {@code -h} is the host.
+     */
+    private static void addHelp(CommandSpec spec, boolean isRoot) {
+        spec.versionProvider(new Version());
+        if (spec.findOption("--help") == null) {
+            spec.mixinStandardHelpOptions(true);
+        }
+        HelpLayout.apply(spec, isRoot);
+        spec.subcommands().values().forEach(command -> addHelp(command.getCommandSpec(), false));
     }
 
     private static int wrongUse(ParameterException e, String[] args) {

@@ -89,13 +89,6 @@ class ReleaseIT {
     }
 
     @Test
-    void shouldCompleteCommandsAndOptions() throws Exception {
-        assertThat(completions("wo")).containsExactly("world");
-        assertThat(completions("sub --neighborhood")).contains("--neighborhood-id");
-        assertThat(completions("world import --he")).contains("--help");
-    }
-
-    @Test
     void shouldHaveAUnitThatStartsItsScript() throws IOException {
         assertThat(home.resolve("systemd/hereabouts@.service"))
                 .content()
@@ -142,17 +135,6 @@ class ReleaseIT {
                 .allSatisfy(license -> assertThat(home.resolve("licenses/" + license + ".txt"))
                         .content()
                         .hasSizeGreaterThan(500));
-    }
-
-    private static List<String> completions(String words) throws Exception {
-        return run("""
-                . completion/hereabouts.bash
-                COMP_LINE='hereabouts %s'; COMP_WORDS=($COMP_LINE); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-                _complete_hereabouts 2>/dev/null; printf '%%s\\n' "${COMPREPLY[@]}"
-                """
-                        .formatted(words))
-                .lines()
-                .toList();
     }
 
     private static String run(String line) throws Exception {
