@@ -9,20 +9,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes the native libraries of unsupported platforms from RocksDB's jar, for the release archive and the image.
- * RocksDB publishes no jar for ARM alone, so a choice among its published jars would not do.
+ * Removes all native libraries but those for macOS from RocksDB's jar, for the release archive and the image. Both have
+ * the libraries for Linux in their directory {@code native}, and support no other platform.
  *
  * <p>Usage: {@code java TrimRocksDb.java DIRECTORY [SBOM]}. The file {@code rocksdbjni-VERSION.jar} in the directory is
  * replaced by {@code rocksdbjni-VERSION-trimmed.jar}, and its checksums in the SBOM by those of the new file.
  */
 public final class TrimRocksDb {
-
-    /** The platforms that docs/guides/installation.md lists. The script hereabouts warns on all others. */
-    private static final Pattern SUPPORTED = Pattern.compile("librocksdbjni-(linux64|linux-aarch64|osx)\\b.*");
 
     private static final List<String> CHECKSUMS =
             List.of("MD5", "SHA-1", "SHA-256", "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512");
@@ -34,20 +30,19 @@ public final class TrimRocksDb {
         }
         Path trimmed = Path.of(original.toString().replaceFirst("\\.jar$", "-trimmed.jar"));
         Files.copy(original, trimmed, StandardCopyOption.REPLACE_EXISTING);
-        removeUnsupportedLibraries(trimmed);
+        removeLibraries(trimmed);
         if (args.length > 1) {
             replaceChecksums(Path.of(args[1]), Files.readAllBytes(original), Files.readAllBytes(trimmed));
         }
         Files.delete(original);
     }
 
-    private static void removeUnsupportedLibraries(Path jar) throws IOException {
+    private static void removeLibraries(Path jar) throws IOException {
         try (FileSystem content = FileSystems.newFileSystem(jar);
                 Stream<Path> files = Files.list(content.getPath("/"))) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
-                if (name.startsWith("librocksdbjni-")
-                        && !SUPPORTED.matcher(name).matches()) {
+                if (name.startsWith("librocksdbjni-") && !name.startsWith("librocksdbjni-osx-")) {
                     Files.delete(file);
                 }
             }

@@ -121,7 +121,7 @@
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
                   <descriptors>
-                    <descriptor>src/main/assembly/lib.xml</descriptor>
+                    <descriptor>${maven.multiModuleProjectDirectory}/cli/src/main/assembly/hereabouts.xml</descriptor>
                   </descriptors>
                 </configuration>
               </execution>

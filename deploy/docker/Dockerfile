@@ -14,7 +14,8 @@ RUN cd /poms && mkdir -p schemas/src/main/avro && mvn -B -T 2 -Dquick -Dassembly
 WORKDIR /src
 COPY . .
 RUN mvn -B -T 2 -Dquick -pl cli -am package \
-    && java deploy/TrimRocksDb.java cli/target/quick/hereabouts/lib
+    && java deploy/TrimRocksDb.java cli/target/quick/hereabouts/lib \
+    && rm cli/target/quick/hereabouts/native/*-osx-* cli/target/quick/hereabouts/native/*-musl.so
 
 FROM eclipse-temurin:17-jre-noble AS hereabouts
 RUN groupadd --system --gid 10001 hereabouts \

@@ -17,5 +17,28 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </dependencySet>
+    <dependencySet>
+      <!-- The native libraries for Linux and macOS on x86-64 and 64-bit ARM. The script chooses among them. -->
+      <outputDirectory>native</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>org.rocksdb:rocksdbjni</include>
+        <include>org.xerial:sqlite-jdbc</include>
+        <include>org.xerial.snappy:snappy-java</include>
+        <include>com.github.luben:zstd-jni</include>
+        <include>at.yawk.lz4:lz4-java</include>
+        <include>org.jline:jline-native</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>librocksdbjni-linux64*</include>
+          <include>librocksdbjni-linux-aarch64*</include>
+          <include>librocksdbjni-osx-*</include>
+          <include>%regex[(.*/)?([Ll]inux|Linux-Musl|darwin|Mac)/(amd64|x86_64|aarch64|arm64)/lib.*]</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
   </dependencySets>
 </assembly>

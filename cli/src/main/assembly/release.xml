@@ -29,7 +29,17 @@
   </files>
   <fileSets>
     <fileSet>
-      <!-- RocksDB for the supported platforms only; see deploy/TrimRocksDb.java. -->
+      <!-- macOS refuses to load a library from an archive that a browser has downloaded, but loads it from a jar. -->
+      <directory>${project.build.directory}/hereabouts/native</directory>
+      <outputDirectory>native</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>**/*.so</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <!-- RocksDB with the libraries for macOS only; see deploy/TrimRocksDb.java. -->
       <directory>${project.build.directory}/rocksdb</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>

@@ -6,11 +6,6 @@ public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
 
     StartException(String step, Exception cause) {
-        super(
-                step + " did not start: " + (cause.getMessage() == null ? cause : cause.getMessage())
-                        + DiskSpace.ofTemporaryFiles()
-                                .map(full -> "; a possible cause is that " + full)
-                                .orElse(""),
-                cause);
+        super(step + " did not start: " + (cause.getMessage() == null ? cause : cause.getMessage()), cause);
     }
 }

@@ -19,8 +19,14 @@ import java.util.regex.Pattern;
  */
 public final class Processes {
 
-    private static final List<String> INHERITED_OPTIONS =
-            List.of("--enable-native", "--sun-misc", "-Dlogback", "-XX:TieredStopAtLevel");
+    private static final List<String> INHERITED_OPTIONS = List.of(
+            "--enable-native",
+            "--sun-misc",
+            "-Dlogback",
+            "-XX:TieredStopAtLevel",
+            "-Djava.library.path",
+            "-Dorg.sqlite",
+            "-Dorg.xerial");
     private static final List<String> MEASURED_OPTIONS = List.of("-Xmx2g");
     private static final Pattern TUNING_OPTIONS =
             Pattern.compile("-Xmx([2-9]|\\d{2,})g|-Xms.*|-XX:(\\+Use\\w+GC|.*(Compiler|Inline|HugePages).*)");

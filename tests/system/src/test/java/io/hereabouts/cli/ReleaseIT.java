@@ -65,20 +65,21 @@ class ReleaseIT {
     }
 
     @Test
-    void shouldShipRocksDbOnlyForTheSupportedPlatforms() throws IOException {
+    void shouldShipRocksDbOnceForEachSupportedPlatform() throws IOException {
         List<Path> rocksDb = jars().filter(jar -> jar.getFileName().toString().startsWith("rocksdbjni-"))
                 .toList();
 
         assertThat(rocksDb).hasSize(1);
         assertThat(entries(rocksDb.get(0)))
                 .filteredOn(name -> name.startsWith("librocksdbjni-"))
+                .containsExactlyInAnyOrder("librocksdbjni-osx-x86_64.jnilib", "librocksdbjni-osx-arm64.jnilib");
+        assertThat(home.resolve("native").toFile().list())
+                .filteredOn(name -> name.startsWith("librocksdbjni-"))
                 .containsExactlyInAnyOrder(
                         "librocksdbjni-linux64.so",
                         "librocksdbjni-linux64-musl.so",
                         "librocksdbjni-linux-aarch64.so",
-                        "librocksdbjni-linux-aarch64-musl.so",
-                        "librocksdbjni-osx-x86_64.jnilib",
-                        "librocksdbjni-osx-arm64.jnilib");
+                        "librocksdbjni-linux-aarch64-musl.so");
     }
 
     @Test

@@ -73,7 +73,7 @@ class ScriptIT {
     void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
         Command.Result result = upWithJava(
                 """
-                [ "$1" != -version ] || exec echo 'openjdk version "17"'
+                [ "${2:-}" != -version ] || exec echo 'openjdk version "17"'
                 for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo incomplete >"${option#*=}"; done
                 kill $PPID
                 """);
