@@ -25,9 +25,8 @@ RUN install -d -o 10000 -g 0 /var/lib/hereabouts-edges \
     && install -d -o 10001 -g 10001 -m 700 /var/lib/hereabouts-secrets
 COPY --from=build /src/cli/target/quick/hereabouts /opt/hereabouts
 COPY deploy/docker/as-owner deploy/docker/health deploy/docker/with-edge-id /opt/hereabouts/
-# The scripts have the permissions of the checkout. The first run creates the class data sharing archive, so that
-# containers start faster.
-RUN cd /opt/hereabouts && chmod 755 as-owner health with-edge-id && bin/hereabouts --version
+# The scripts have the permissions of the checkout. The class data sharing archive makes containers start faster.
+RUN cd /opt/hereabouts && chmod 755 as-owner health with-edge-id && bin/hereabouts --archive-classes
 # Kubernetes can verify that a user is not root only if the user is given as a number.
 USER 10001:10001
 WORKDIR /var/lib/hereabouts

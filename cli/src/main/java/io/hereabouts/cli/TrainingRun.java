@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A program that loads the classes that the servers and the short commands need to start. The {@code hereabouts} script
- * runs it once to create an archive for class data sharing, which makes later commands start faster. The run starts a
- * whole stack on free loopback ports, and sends a message through it.
+ * A program that loads the classes that the servers and the short commands need to start. {@code hereabouts
+ * --archive-classes} runs it to create an archive for class data sharing, which makes later commands start faster. The
+ * run starts a whole stack on free loopback ports, and sends a message through it.
  *
  * <p>The only argument is a directory for the stack's data. The caller deletes that directory after the JVM has exited,
  * because after a timeout or a signal the stack still writes to it.

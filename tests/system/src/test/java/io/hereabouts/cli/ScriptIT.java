@@ -55,7 +55,7 @@ class ScriptIT {
     /** On a Mac without a JDK, {@code java} is a program that only prints an error. */
     @Test
     void shouldShowTheErrorOfAJavaThatDoesNotRun() throws IOException {
-        Command.Result result = upWithJava("echo 'Unable to locate a Java Runtime.' >&2; exit 1");
+        Command.Result result = runWithJava("up", "echo 'Unable to locate a Java Runtime.' >&2; exit 1");
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("Unable to locate a Java Runtime.", "install Java 17 or newer");
@@ -63,7 +63,7 @@ class ScriptIT {
 
     @Test
     void shouldRefuseAnOldJava() throws IOException {
-        Command.Result result = upWithJava("echo 'java version \"1.8.0_402\"' >&2");
+        Command.Result result = runWithJava("up", "echo 'java version \"1.8.0_402\"' >&2");
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("1.8.0_402", "install Java 17 or newer");
@@ -71,7 +71,8 @@ class ScriptIT {
 
     @Test
     void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
-        Command.Result result = upWithJava(
+        Command.Result result = runWithJava(
+                "--archive-classes",
                 """
                 [ "${2:-}" != -version ] || exec echo 'openjdk version "17"'
                 for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo incomplete >"${option#*=}"; done
@@ -81,6 +82,24 @@ class ScriptIT {
         assertThat(result.output()).contains("archiving classes");
         assertThat(result.exitCode()).isNotZero();
         assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk");
+    }
+
+    @Test
+    void shouldArchiveClassesOnlyOnRequestAndThenUseTheArchive() throws IOException {
+        String java =
+                """
+                [ "${2:-}" != -version ] || exec echo 'openjdk version "17"'
+                for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo classes >"${option#*=}"; done
+                echo "$@"
+                """;
+
+        assertThat(runWithJava("demo", java).output())
+                .contains("Hereabouts demo")
+                .doesNotContain("SharedArchiveFile");
+        runWithJava("--archive-classes", java).requireSuccess();
+
+        assertThat(runWithJava("demo", java).output()).contains("-XX:SharedArchiveFile=");
+        assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk", "lib-17.jsa");
     }
 
     /** This needs its own test, because a failed training run only makes later starts slower. */
@@ -96,14 +115,15 @@ class ScriptIT {
         }
     }
 
-    /** Runs {@code hereabouts up} with the given shell script in place of {@code java}. */
-    private Command.Result upWithJava(String script) throws IOException {
+    /** Runs {@code hereabouts} with the given shell script in place of {@code java}. */
+    private Command.Result runWithJava(String argument, String script) throws IOException {
         Path jdk = home.resolve("jdk");
         Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/usr/bin/env bash\n" + script);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         return Command.run(
-                List.of("bash", home.resolve("bin/hereabouts").toString(), "up"), Map.of("JAVA_HOME", jdk.toString()));
+                List.of("bash", home.resolve("bin/hereabouts").toString(), argument),
+                Map.of("JAVA_HOME", jdk.toString()));
     }
 
     private List<String> flags(String options, String... arguments) {

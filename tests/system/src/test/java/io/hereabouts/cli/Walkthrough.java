@@ -53,7 +53,7 @@ final class Walkthrough implements AutoCloseable {
 
     /** Lines that appear only during the first build or on a slow machine. */
     private static final Pattern PROGRESS =
-            Pattern.compile("^(hereabouts: (building|archiving)| *\\d+ s  |import: \\d|replay: \\d)");
+            Pattern.compile("^(hereabouts: building| *\\d+ s  |import: \\d|replay: \\d)");
 
     /** A query of the latest state or the history, which lags behind the publications and is therefore repeated. */
     private static final Pattern STATE_QUERY = Pattern.compile("^\\./hereabouts (state|history) ");
