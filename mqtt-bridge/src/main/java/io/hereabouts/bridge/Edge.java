@@ -155,9 +155,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 writer,
                 retained.sink(),
                 security::isKnown);
-        var consumer = new DeliveryConsumer(
-                lifecycle, config, loop, eventLoops, metrics, admin, sessionTopic.checkpoint(), backpressure::passed);
-        var dispatcher = subscribers.dispatchFrom(consumer.start(), List.of(retained));
+        var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
+        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained));
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));
@@ -189,7 +188,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
         loop.execute(interests::withdrawStale);
         var control = new ControlRecords(
                 interests, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
-        consumer.follow(dispatcher, control, subscribers.shared::capacity);
+        var consumer = new DeliveryConsumer(config, loop, eventLoops, metrics, deliveries, dispatcher, control, backpressure::passed, subscribers.shared::capacity);
+        lifecycle.followAfterStart(consumer.follower());
         retained.start(dispatcher::position);
         this.clients = broker.clients();
         this.routes = broker.routes(fieldEdges);

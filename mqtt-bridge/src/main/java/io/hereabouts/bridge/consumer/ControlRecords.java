@@ -49,6 +49,7 @@ public final class ControlRecords {
     private final StatusTopics statuses;
     private final EdgeMetrics metrics;
     private final Runnable interestsChanged;
+    private boolean hasAppliedInBatch;
 
     /**
      * @param interestsChanged runs after each batch that contained control records, because interests may have become
@@ -69,6 +70,7 @@ public final class ControlRecords {
     }
 
     void apply(Decoded decoded) throws UndecodableException {
+        hasAppliedInBatch = true;
         SpecificRecord record = decoded.record();
         if (record instanceof Applied applied) {
             if (!routers.applied(
@@ -107,11 +109,12 @@ public final class ControlRecords {
         }
     }
 
-    void endBatch(boolean hadControlRecords) {
+    void endBatch() {
         // Interests are checked even after a batch without control records. The first delivery from a partition's new
         // router task shows how far that task has applied "filters", which can activate interests.
         interests.appliedMoved();
-        if (hadControlRecords) {
+        if (hasAppliedInBatch) {
+            hasAppliedInBatch = false;
             interestsChanged.run();
         }
     }

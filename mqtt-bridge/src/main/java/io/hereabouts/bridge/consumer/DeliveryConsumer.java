@@ -64,10 +64,23 @@ public final class DeliveryConsumer {
      */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** A record that reports a {@linkplain Keys#possibleLoss possible loss}. */
-    private record PossibleLoss(long offset) {}
+    /** What the edge loop has to do for one record that the consumer's thread has decoded. */
+    private interface Step {
+        void run(long now) throws UndecodableException;
+    }
 
-    private final EdgeLifecycle lifecycle;
+    /**
+     * A reader of the edge's deliveries that is at the checkpoint.
+     *
+     * @param truncation a log truncation before the checkpoint
+     */
+    public record PositionedReader(
+            TopicReader reader,
+            TopicPartition partition,
+            LossReporter reporter,
+            DeliveryDispatcher.Start start,
+            Optional<Truncation> truncation) {}
+
     private final TopicCatalogue topics;
     private final LossReporter reporter;
     private final EdgeLoop loop;
@@ -76,7 +89,9 @@ public final class DeliveryConsumer {
     private final Consumer<Receipt> receipts;
     private final TopicReader reader;
     private final TopicPartition partition;
-    private final DeliveryDispatcher.Start start;
+    private final DeliveryDispatcher dispatcher;
+    private final ControlRecords control;
+    private final Supplier<CompletableFuture<Void>> capacity;
     private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
     private long submitted;
 
@@ -87,86 +102,86 @@ public final class DeliveryConsumer {
     private Optional<Truncation> truncation;
 
     /**
-     * Creates the consumer, and seeks to the checkpoint. Without a checkpoint it seeks to the end, because no session
-     * needs earlier deliveries.
-     *
-     * @param checkpoint the position that the edge stored before its restart
      * @param receipts is called on the edge loop for each receipt, once the deliveries before it have been dispatched
+     * @param capacity is called on the edge loop after each batch; the next batch waits until its future completes
      */
     public DeliveryConsumer(
-            EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeLoop loop,
             EventLoopBarrier eventLoops,
             EdgeMetrics metrics,
-            Admin admin,
-            Optional<LogPosition> checkpoint,
-            Consumer<Receipt> receipts)
+            PositionedReader source,
+            DeliveryDispatcher dispatcher,
+            ControlRecords control,
+            Consumer<Receipt> receipts,
+            Supplier<CompletableFuture<Void>> capacity) {
+        this.topics = config.topics();
+        this.reporter = source.reporter();
+        this.loop = loop;
+        this.eventLoops = eventLoops;
+        this.metrics = metrics;
+        this.receipts = receipts;
+        this.reader = source.reader();
+        this.partition = source.partition();
+        this.dispatcher = dispatcher;
+        this.control = control;
+        this.capacity = capacity;
+        this.submitted = source.start().position().offset();
+        this.leaderEpoch = source.start().position().leaderEpoch();
+        this.truncation = source.truncation();
+        metrics.gauge(
+                "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
+    }
+
+    /** Creates the consumer's thread, which the caller starts. */
+    public TopicFollower follower() {
+        return new TopicFollower(reader, this::poll);
+    }
+
+    /**
+     * Opens the edge's deliveries, and seeks to the checkpoint. Without a checkpoint it seeks to the end, because no
+     * session needs earlier deliveries.
+     *
+     * @param checkpoint the position that the edge stored before its restart
+     */
+    public static PositionedReader open(
+            EdgeLifecycle lifecycle, EdgeConfig config, Admin admin, Optional<LogPosition> checkpoint)
             throws InterruptedException {
         EdgeId edge = config.edge();
         Map<String, Object> settings = TopicReader.longPolling(config.kafka().consumer(config.clientId("deliveries")));
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH_RECORDS);
-        this.lifecycle = lifecycle;
-        this.topics = config.topics();
-        this.reporter = lifecycle.own(new LossReporter(config.kafka(), topics));
-        this.loop = loop;
-        this.eventLoops = eventLoops;
-        this.metrics = metrics;
-        this.receipts = receipts;
-        this.partition = new TopicPartition(config.topics().deliveries(edge), 0);
+        var reporter = lifecycle.own(new LossReporter(config.kafka(), config.topics()));
+        var partition = new TopicPartition(config.topics().deliveries(edge), 0);
         // The reader must be unfiltered, because routers return receipts in the headers of probes (records without a
         // value), which a normal reader skips.
-        this.reader = lifecycle.own(TopicReader.openUnfiltered(settings)).assign(List.of(partition));
+        TopicReader reader = lifecycle.own(TopicReader.openUnfiltered(settings)).assign(List.of(partition));
         ListOffsetsResultInfo end = KafkaDeliveryLog.fetchEnd(admin, partition, new ListOffsetsOptions());
         LogPosition position = checkpoint.orElseGet(() -> new LogPosition(edge, end.offset(), new Watermarks()));
-        this.submitted = position.offset();
-        this.leaderEpoch = position.leaderEpoch();
-        this.truncation = Truncation.find(reader, partition, leaderEpoch, submitted, end);
+        var truncation = Truncation.find(reader, partition, position.leaderEpoch(), position.offset(), end);
         // With the leader epoch, the consumer notices a later truncation even if it has read no record by then.
-        long first = truncation.map(Truncation::from).orElse(submitted);
-        this.start = new DeliveryDispatcher.Start(position, position.offset() > end.offset() ? 0 : end.offset(), first);
+        long first = truncation.map(Truncation::from).orElse(position.offset());
         reader.seek(partition, new OffsetAndMetadata(first, end.leaderEpoch(), ""));
-        metrics.gauge(
-                "hereabouts.edge.lag", () -> ConsumerLag.of(reader.consumer().metrics(), partition.topic()));
+        var start = new DeliveryDispatcher.Start(position, position.offset() > end.offset() ? 0 : end.offset(), first);
+        return new PositionedReader(reader, partition, reporter, start, truncation);
     }
 
-    public DeliveryDispatcher.Start start() {
-        return start;
-    }
-
-    /**
-     * Arranges for the consumer's thread to run once the edge has started.
-     *
-     * @param capacity is called on the edge loop after each batch; the next batch waits until its future completes
-     */
-    public void follow(
-            DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity) {
-        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(dispatcher, control, capacity)));
-    }
-
-    private void poll(DeliveryDispatcher dispatcher, ControlRecords control, Supplier<CompletableFuture<Void>> capacity)
-            throws InterruptedException {
+    private void poll() throws InterruptedException {
         if (truncation.isPresent()) {
             Truncation lost = truncation.get();
             truncation = Optional.empty();
             reporter.truncated(List.of(lost));
-
-            submit(lost.from(), 0, capacity, () -> dispatcher.gap(lost.from()));
+            submit(lost.from(), 0, () -> dispatcher.gap(lost.from()));
         }
         try {
-            List<Object> batch = new ArrayList<>();
+            List<Step> batch = new ArrayList<>();
             int bytes = 0;
             List<ConsumerRecord<byte[], byte[]>> records = reader.poll(POLL);
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 if (bytes >= BATCH_BYTES) {
-                    List<Object> full = List.copyOf(batch);
+                    List<Step> full = List.copyOf(batch);
                     int epoch = leaderEpoch;
-                    submit(
-                            record.offset(),
-                            bytes,
-                            capacity,
-                            () -> process(full, record.offset(), epoch, dispatcher, control));
+                    submit(record.offset(), bytes, () -> process(full, record.offset(), epoch));
                     batch.clear();
                     bytes = 0;
                 }
@@ -180,19 +195,18 @@ public final class DeliveryConsumer {
                     : records.get(records.size() - 1).offset() + 1;
             if (next != submitted) {
                 int epoch = leaderEpoch;
-                submit(next, bytes, capacity, () -> process(batch, next, epoch, dispatcher, control));
+                submit(next, bytes, () -> process(batch, next, epoch));
             }
         } catch (OffsetOutOfRangeException e) {
             if (e instanceof LogTruncationException truncated) {
                 reporter.truncated(Truncation.of(truncated));
             }
             long first = requireNonNull(reader.continueAfter(e).get(partition)).offset();
-            submit(first, 0, capacity, () -> dispatcher.gap(first));
+            submit(first, 0, () -> dispatcher.gap(first));
         }
     }
 
-    private void submit(long next, int bytes, Supplier<CompletableFuture<Void>> capacity, Runnable task)
-            throws InterruptedException {
+    private void submit(long next, int bytes, Runnable task) throws InterruptedException {
         try {
             lastBatch.get();
         } catch (ExecutionException e) {
@@ -206,21 +220,24 @@ public final class DeliveryConsumer {
         });
     }
 
-    private void decode(ConsumerRecord<byte[], byte[]> record, List<Object> batch) {
+    private void decode(ConsumerRecord<byte[], byte[]> record, List<Step> batch) {
         if (ParkedRecords.isParked(record)) {
             return;
         }
         try {
             if (record.key() != null && record.value() != null) {
                 SpecificRecord value = Framing.decode(record.value());
-                batch.add(
-                        value instanceof Delivery delivery
-                                ? Routed.of(partition, record, delivery)
-                                : ControlRecords.Decoded.of(value));
+                if (value instanceof Delivery delivery) {
+                    Routed routed = Routed.of(partition, record, delivery);
+                    batch.add(now -> dispatch(routed, now));
+                } else {
+                    ControlRecords.Decoded decoded = ControlRecords.Decoded.of(value);
+                    batch.add(now -> control.apply(decoded));
+                }
             } else if (Keys.isPossibleLoss(record)) {
-                batch.add(new PossibleLoss(record.offset()));
+                batch.add(now -> dispatcher.possibleLoss(record.offset()));
             } else {
-                Receipt.of(record.headers()).ifPresent(batch::add);
+                Receipt.of(record.headers()).ifPresent(receipt -> batch.add(now -> receipts.accept(receipt)));
             }
         } catch (UndecodableException e) {
             metrics.ignored("undecodable");
@@ -228,32 +245,22 @@ public final class DeliveryConsumer {
         }
     }
 
-    private void process(
-            List<Object> batch, long next, int epoch, DeliveryDispatcher dispatcher, ControlRecords control) {
+    private void dispatch(Routed routed, long now) {
+        dispatcher.truncationBefore(routed.delivery(), topics).map(List::of).ifPresent(reporter::truncated);
+        dispatcher.dispatch(routed, now);
+    }
+
+    private void process(List<Step> batch, long next, int epoch) {
         long now = loop.now();
-        boolean hadControlRecords = false;
-        for (Object record : batch) {
+        for (Step step : batch) {
             try {
-                if (record instanceof Routed routed) {
-                    dispatcher
-                            .truncationBefore(routed.delivery(), topics)
-                            .map(List::of)
-                            .ifPresent(reporter::truncated);
-                    dispatcher.dispatch(routed, now);
-                } else if (record instanceof PossibleLoss loss) {
-                    dispatcher.possibleLoss(loss.offset());
-                } else if (record instanceof Receipt receipt) {
-                    receipts.accept(receipt);
-                } else {
-                    hadControlRecords = true;
-                    control.apply((ControlRecords.Decoded) record);
-                }
+                step.run(now);
             } catch (UndecodableException e) {
                 metrics.ignored("undecodable");
                 LOG.warn("Skipping a record before offset {}: {}", next, e.getMessage());
             }
         }
         dispatcher.dispatchedUpTo(next, epoch);
-        control.endBatch(hadControlRecords);
+        control.endBatch();
     }
 }
