@@ -9,6 +9,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.listener.EventLoops;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.outbox.DeliveryDispatcher;
 import io.hereabouts.bridge.publish.Backpressure;
@@ -88,7 +89,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.lifecycle = lifecycle;
         this.loop = lifecycle.loop();
         var run = RunId.random();
-        var eventLoops = new EventLoopBarrier();
+        var eventLoops = new EventLoops(lifecycle, edgeConfig);
 
         var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
         this.store = new JournalStore(config.directory().resolve("journal"));
@@ -145,8 +146,13 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 interests,
                 (neighborhood, entity) -> members.contains(neighborhood, entity.value()));
         var backpressure = Backpressure.start(
-                edgeConfig.edge(), run, loop, eventLoops, edgeMetrics, JournalSink.BUFFER_BYTES, () -> space.full()
-                        .isPresent());
+                edgeConfig.edge(),
+                run,
+                loop,
+                eventLoops.barrier(),
+                edgeMetrics,
+                JournalSink.BUFFER_BYTES,
+                () -> space.full().isPresent());
         var sink = new JournalSink(thread, journal, space, log, backpressure);
         var publishing = new Publishing(
                 lifecycle,
@@ -194,7 +200,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 loop.execute(roaming::start);
             });
         });
-        lifecycle.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained, eventLoops)));
+        lifecycle.afterStart(() -> thread.execute(() -> start(log, dispatcher, retained, eventLoops.barrier())));
         lifecycle.own(() -> CompletableFuture.runAsync(uplink::stop, thread).join());
         loop.every(Peers.ROUND, () -> {
             long needed = Math.min(stored.lowestNeeded(), dispatcher.lowestNeeded());

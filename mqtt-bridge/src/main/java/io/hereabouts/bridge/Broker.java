@@ -7,9 +7,9 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
 import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.listener.EventLoops;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.outbox.DeliveryDispatcher;
@@ -19,7 +19,6 @@ import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionAuthorizer;
 import io.hereabouts.bridge.session.SessionService;
@@ -30,8 +29,6 @@ import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.will.WillWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Builds and starts the features that an ordinary edge and a field edge have in common: sessions, subscribing, wills,
@@ -51,7 +48,6 @@ public final class Broker {
     private final Publishing publishing;
     private final StatusTopics statuses;
     private final NamedSubscriptions named;
-    private final UnrecognizedMessages unrecognized;
     private final SessionService sessions;
     private final SubscriptionService subscribing;
     private final ClientReports clients;
@@ -87,12 +83,8 @@ public final class Broker {
                 subscribers.table(),
                 subscribers.clients,
                 subscribers.outboxes()::sendUnstored);
-        this.named = new NamedSubscriptions(loop, metrics, devices, security, subscribers.table(), subscribers.clients);
-        this.unrecognized = new UnrecognizedMessages(
-                devices::current, loop.clock(), ThreadLocalRandom.current().nextLong());
-        devices.onChange(unrecognized::rulesChanged);
         var authorizer = new SessionAuthorizer(
-                config, MONOTONIC, metrics, security, subscribers.clients, subscribers.subscriptions, named::check);
+                config, MONOTONIC, metrics, security, subscribers.clients, subscribers.subscriptions);
         var wills = new WillWriter(lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill);
         var sessionHandling = new Sessions(
                 config,
@@ -109,8 +101,8 @@ public final class Broker {
                 subscribers.shared,
                 wills,
                 lookup,
-                List.of(subscribers.activations, retained, authorizer, statuses, named));
-        this.sessions = new SessionService(lifecycle, loop, store, sessionHandling);
+                List.of(subscribers.activations, retained, authorizer, statuses));
+        this.sessions = new SessionService(lifecycle, loop, store, sessionHandling, authorizer);
         lifecycle.health().checkReadiness(sessions::notReady);
         metrics.gauge("hereabouts.edge.sessions", sessions.directory()::sessions);
         metrics.gauge("hereabouts.edge.connections", sessions.directory()::connections);
@@ -123,9 +115,9 @@ public final class Broker {
                 subscribers.activations,
                 sessions.storage(),
                 retained,
-                List.of(statuses, named, authorizer));
-        named.follow(subscribing);
-        authorizer.follow(loop, sessionHandling, subscribing);
+                List.of(statuses, authorizer));
+        this.named = new NamedSubscriptions(
+                loop, metrics, devices, security, subscribers.subscriptions, subscribers.clients, subscribing);
         this.clients = new ClientReports(
                 loop,
                 sessions.directory(),
@@ -162,7 +154,7 @@ public final class Broker {
                 security,
                 sessions,
                 clients,
-                unrecognized,
+                devices.unrecognized(),
                 devices.problems(),
                 fieldEdges);
     }
@@ -173,7 +165,7 @@ public final class Broker {
      * @param fieldEdges empty if this edge cannot be the uplink of field edges
      * @throws IllegalStateException if an address is in use, or a keystore is invalid
      */
-    public MqttServer start(EventLoopBarrier eventLoops, Optional<FieldEdges> fieldEdges) {
+    public MqttServer start(EventLoops eventLoops, Optional<FieldEdges> fieldEdges) {
         var connections = lifecycle.own(new Connections(
                 lifecycle.health(),
                 config,
@@ -181,19 +173,15 @@ public final class Broker {
                 metrics,
                 security,
                 devices,
-                unrecognized,
+                devices.unrecognized(),
                 sessions,
                 publishing,
                 subscribing,
                 named,
                 statuses,
                 fieldEdges));
-        MqttServer server =
-                lifecycle.own(MqttServer.start(config, loop.clock(), metrics, security.refusals(), connections));
-        for (Executor eventLoop : server.eventLoops()) {
-            eventLoops.add(eventLoop);
-            lifecycle.health().watchThread("an MQTT event loop", eventLoop);
-        }
+        MqttServer server = lifecycle.own(
+                MqttServer.start(config, loop.clock(), metrics, security.refusals(), eventLoops, connections));
         lifecycle.health().checkReadiness(server::notReady);
         lifecycle.start();
         return server;

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.consumer.DeliveryConsumer;
 import io.hereabouts.bridge.delivery.KafkaDeliveryLog;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.diagnostics.ClientReports;
+import io.hereabouts.bridge.listener.EventLoops;
 import io.hereabouts.bridge.listener.MqttServer;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
@@ -20,7 +21,6 @@ import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducers;
-import io.hereabouts.bridge.runtime.EventLoopBarrier;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.session.SessionTopic;
@@ -62,11 +62,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(Edge.class);
 
-    /** Not private, so that tests can block the edge loop and probe it. */
+    // These two are not private, so that tests can block their threads.
     final EdgeLifecycle lifecycle;
+    final EventLoops eventLoops;
 
     private final EdgeConfig config;
-    final MqttServer server;
+    private final MqttServer server;
     private final ClientReports clients;
     private final EdgeRoutes routes;
     private final ClusterMember member;
@@ -80,7 +81,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         this.config = config;
         EdgeLoop loop = lifecycle.loop();
         var run = RunId.random();
-        var eventLoops = new EventLoopBarrier();
+        this.eventLoops = new EventLoops(lifecycle, config);
 
         // The edge joins the cluster first, because it may use its edge id only while it holds the lease.
         Generations initial = ClusterMember.checkTopics(config);
@@ -99,7 +100,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 config.edge(),
                 run,
                 loop,
-                eventLoops,
+                eventLoops.barrier(),
                 metrics,
                 producers.publications().bufferBytes(),
                 producers.kafkaDown());
@@ -188,7 +189,16 @@ public final class Edge implements AutoCloseable, HealthCheck {
         loop.execute(interests::withdrawStale);
         var control = new ControlRecords(
                 interests, broker.subscribing(), broker.statuses(), metrics, broker.sessions()::interestsChanged);
-        var consumer = new DeliveryConsumer(config, loop, eventLoops, metrics, deliveries, dispatcher, control, backpressure::passed, subscribers.shared::capacity);
+        var consumer = new DeliveryConsumer(
+                config,
+                loop,
+                eventLoops.barrier(),
+                metrics,
+                deliveries,
+                dispatcher,
+                control,
+                backpressure::passed,
+                subscribers.shared::capacity);
         lifecycle.followAfterStart(consumer.follower());
         retained.start(dispatcher::position);
         this.clients = broker.clients();

@@ -82,7 +82,7 @@ class EdgeFailureIT {
     @Test
     void shouldFailLivenessWhileAThreadIsStuck() {
         assertDeadWhileBlocked("the edge loop", edge.lifecycle.loop());
-        assertDeadWhileBlocked("an MQTT event loop", edge.server.eventLoops().get(0));
+        assertDeadWhileBlocked("an MQTT event loop", edge.eventLoops.threads().get(0));
     }
 
     private void assertDeadWhileBlocked(String name, Executor thread) {

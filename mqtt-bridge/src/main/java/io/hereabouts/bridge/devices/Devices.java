@@ -11,6 +11,7 @@ import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.settings.WatchedFile;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Provides the publish rules and the named subscriptions that an edge uses at the moment. Thread-safe. */
 public final class Devices {
@@ -19,11 +20,15 @@ public final class Devices {
     private final Optional<WatchedFile<RuleSet>> file;
 
     private final RuleProblems problems = new RuleProblems(InstantSource.system());
+    private final UnrecognizedMessages unrecognized;
 
-    private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file) {
+    private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file, InstantSource clock) {
         this.stored = stored;
         this.file = file;
+        this.unrecognized = new UnrecognizedMessages(
+                this::current, clock, ThreadLocalRandom.current().nextLong());
         onChange(problems::clear);
+        onChange(unrecognized::rulesChanged);
     }
 
     /**
@@ -47,7 +52,7 @@ public final class Devices {
                 config.descriptors(),
                 metrics::devicesReload));
         lifecycle.health().watch(follower);
-        return new Devices(Optional.of(follower), file);
+        return new Devices(Optional.of(follower), file, lifecycle.loop().clock());
     }
 
     /**
@@ -59,7 +64,8 @@ public final class Devices {
         return new Devices(
                 Optional.empty(),
                 RulesFile.of(config.settings(), config.descriptors())
-                        .map(source -> lifecycle.own(source.watch(metrics::devicesReload))));
+                        .map(source -> lifecycle.own(source.watch(metrics::devicesReload))),
+                lifecycle.loop().clock());
     }
 
     public DeviceRules current() {
@@ -71,6 +77,10 @@ public final class Devices {
 
     public RuleProblems problems() {
         return problems;
+    }
+
+    public UnrecognizedMessages unrecognized() {
+        return unrecognized;
     }
 
     /** Returns the topic names of the trackers' events. Empty on a field edge, which does not know their rules. */

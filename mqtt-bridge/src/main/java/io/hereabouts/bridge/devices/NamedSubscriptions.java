@@ -3,20 +3,18 @@ package io.hereabouts.bridge.devices;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
-import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Security;
-import io.hereabouts.bridge.subscription.SubscriptionListener;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,21 +27,18 @@ import org.slf4j.LoggerFactory;
  * and the security file allow it again. It is not removed, because MQTT cannot notify a client that one subscription
  * has ended, so the client would never subscribe again. Confined to the edge loop, except for {@link #parse}.
  */
-public final class NamedSubscriptions implements SessionListener, SubscriptionListener {
+public final class NamedSubscriptions {
 
     private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
 
-    private final EdgeLoop loop;
     private final EdgeMetrics metrics;
     private final Devices devices;
     private final Security security;
+    private final Subscriptions subscriptions;
     private final SubscriptionTable table;
 
     private final ClientTable clients;
-
-    /** The subscriptions to compare with the rules at the next tick. */
-    private final Set<Subscription.Key> due = new HashSet<>();
-
+    private final SubscriptionService service;
     private final Set<Subscription.Key> underWay = new HashSet<>();
     private final Set<Subscription.Key> failed = new HashSet<>();
 
@@ -52,26 +47,20 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
             EdgeMetrics metrics,
             Devices devices,
             Security security,
-            SubscriptionTable table,
-            ClientTable clients) {
-        this.loop = loop;
+            Subscriptions subscriptions,
+            ClientTable clients,
+            SubscriptionService service) {
         this.metrics = metrics;
         this.devices = devices;
         this.security = security;
-        this.table = table;
+        this.subscriptions = subscriptions;
+        this.table = subscriptions.table();
         this.clients = clients;
-    }
-
-    /** Starts applying changes of the rules. Must be called before the edge starts. */
-    public void follow(SubscriptionService service) {
-        devices.onChange(() -> loop.execute(() -> table.forEachConstrained(this::check)));
-        loop.every(EdgeLoop.TICK, () -> {
-            List<Subscription.Key> keys = List.copyOf(due);
-            due.clear();
-            keys.forEach(key -> reconcile(key, service));
-        });
+        this.service = service;
+        devices.onChange(() -> loop.execute(() -> table.forEachConstrained(subscriptions::checkIfNamed)));
+        loop.every(EdgeLoop.TICK, () -> subscriptions.takeNamedToCheck().forEach(this::reconcile));
         loop.every(EdgeLoop.SWEEP, () -> {
-            due.addAll(failed);
+            failed.forEach(this::checkAgain);
             failed.clear();
         });
     }
@@ -84,28 +73,11 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         return NamedFilter.parse(subscribed, devices.current(), client, user);
     }
 
-    @Override
-    public void restored(String client) {
-        table.ofClient(client).forEach(this::check);
+    private void checkAgain(Subscription.Key key) {
+        Optional.ofNullable(table.get(key)).ifPresent(subscriptions::checkIfNamed);
     }
 
-    /**
-     * Schedules a comparison of a new subscription with the rules, because they may have changed while the
-     * SUBSCRIBE was pending.
-     */
-    @Override
-    public void subscribed(Subscription subscription, @Nullable Subscription replaced, Executor afterSuback) {
-        check(subscription);
-    }
-
-    /** Schedules a comparison with the rules and the security file, if the subscription is a named one. */
-    public void check(Subscription subscription) {
-        if (subscription.constraint().isByTopic()) {
-            due.add(subscription.key());
-        }
-    }
-
-    private void reconcile(Subscription.Key key, SubscriptionService service) {
+    private void reconcile(Subscription.Key key) {
         Subscription served = table.get(key);
         if (served == null || !served.constraint().isByTopic() || underWay.contains(key)) {
             return;
@@ -116,7 +88,7 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
         try {
             filter = parse(served.subscribed().topicFilter(), key.client(), user);
         } catch (IllegalArgumentException e) {
-            suspend(served, String.valueOf(e.getMessage()), service);
+            suspend(served, String.valueOf(e.getMessage()));
             return;
         }
         Constraint wanted = filter.named().constraint();
@@ -125,30 +97,34 @@ public final class NamedSubscriptions implements SessionListener, SubscriptionLi
             return;
         }
         if (!filter.topicFilter().equals(served.topicFilter())) {
-            suspend(served, "detect was added or removed, and with it the topic level for the event", service);
+            suspend(served, "detect was added or removed, and with it the topic level for the event");
         } else if (served.isShared()
                 && (wanted.detection() != null || wanted.whyNotShareable().isPresent())) {
-            suspend(served, wanted.whyNotShareable().orElse("detect cannot be shared"), service);
+            suspend(served, wanted.whyNotShareable().orElse("detect cannot be shared"));
         } else if (admission != null && !security.maySubscribe(admission, served.with(wanted))) {
-            suspend(served, "not authorized", service);
+            suspend(served, "not authorized");
         } else {
-            replace(served, wanted, service);
+            replace(served, wanted);
         }
     }
 
-    private void replace(Subscription served, Constraint wanted, SubscriptionService service) {
+    private void replace(Subscription served, Constraint wanted) {
         Subscription.Key key = served.key();
         underWay.add(key);
         EdgeLoop.watch(service.replace(served, wanted).thenAccept(verdict -> {
             underWay.remove(key);
-            (verdict.code() == ReasonCode.SUCCESS ? due : failed).add(key);
-            if (verdict.code() != ReasonCode.SUCCESS && verdict.code() != ReasonCode.QUOTA_EXCEEDED) {
-                suspend(served, verdict.reason(), service);
+            if (verdict.code() == ReasonCode.SUCCESS) {
+                checkAgain(key);
+                return;
+            }
+            failed.add(key);
+            if (verdict.code() != ReasonCode.QUOTA_EXCEEDED) {
+                suspend(served, verdict.reason());
             }
         }));
     }
 
-    private void suspend(Subscription served, String why, SubscriptionService service) {
+    private void suspend(Subscription served, String why) {
         if (!served.constraint().isSuspended() && served.equals(table.get(served.key()))) {
             LOG.warn("Suspending subscription {} of client {}: {}", served.subscribed(), served.client(), why);
             metrics.refused("subscribe", "suspended");

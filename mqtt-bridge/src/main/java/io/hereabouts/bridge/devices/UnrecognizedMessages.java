@@ -70,14 +70,14 @@ public final class UnrecognizedMessages {
      * @param rules supplies the current rules
      * @param seed a random number, so that no client can choose a topic name that falls into the group of another
      */
-    public UnrecognizedMessages(Supplier<DeviceRules> rules, InstantSource clock, long seed) {
+    UnrecognizedMessages(Supplier<DeviceRules> rules, InstantSource clock, long seed) {
         this.rules = rules;
         this.clock = clock;
         this.seed = seed;
     }
 
     /** Notes that new rules have taken effect. */
-    public void rulesChanged() {
+    void rulesChanged() {
         rulesChangedAt = clock.millis();
     }
 

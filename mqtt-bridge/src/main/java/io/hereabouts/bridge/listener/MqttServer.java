@@ -26,12 +26,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,14 +51,14 @@ public final class MqttServer implements AutoCloseable {
     private final Optional<WatchedFile<SslContext>> tls;
     private final Map<MqttListener, InetSocketAddress> addresses = new EnumMap<>(MqttListener.class);
 
-    private MqttServer(EdgeConfig config) {
+    private MqttServer(EdgeConfig config, EventLoopGroup eventLoops) {
         Duration reload = config.settings().security().reload();
         this.tls = config.listeners().tls().map(settings -> TlsKeys.watch(settings, reload));
         this.acceptor = threads(1, config.clientId("acceptor"));
-        this.eventLoops = threads(Runtime.getRuntime().availableProcessors(), config.clientId("mqtt"));
+        this.eventLoops = eventLoops;
     }
 
-    private static EventLoopGroup threads(int count, String name) {
+    static EventLoopGroup threads(int count, String name) {
         return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name), NioIoHandler.newFactory());
     }
 
@@ -71,8 +68,13 @@ public final class MqttServer implements AutoCloseable {
      * @throws IllegalStateException if an address is in use, or a keystore is invalid; the message names the setting
      */
     public static MqttServer start(
-            EdgeConfig config, InstantSource clock, EdgeMetrics metrics, RefusalLog refusals, Connections connections) {
-        var server = new MqttServer(config);
+            EdgeConfig config,
+            InstantSource clock,
+            EdgeMetrics metrics,
+            RefusalLog refusals,
+            EventLoops eventLoops,
+            Connections connections) {
+        var server = new MqttServer(config, eventLoops.group);
         Listeners listeners = config.listeners();
         if (listeners.maxConnections() > listeners.maxClients()) {
             LOG.warn(
@@ -134,13 +136,6 @@ public final class MqttServer implements AutoCloseable {
         return ports().values().iterator().next();
     }
 
-    /** Returns the threads that read from the connections and write to them. There is one for each core. */
-    public List<Executor> eventLoops() {
-        List<Executor> all = new ArrayList<>();
-        eventLoops.forEach(all::add);
-        return all;
-    }
-
     /** Opens a connection to the first listener, and returns the reason if that fails. Blocks for up to 2 s. */
     public Optional<String> notReady() {
         InetSocketAddress address = addresses.values().iterator().next();
@@ -158,10 +153,13 @@ public final class MqttServer implements AutoCloseable {
     /** Closes the listeners and then all connections, without a DISCONNECT. */
     @Override
     public void close() {
-        for (EventLoopGroup group : List.of(acceptor, eventLoops)) {
-            group.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
-                    .awaitUninterruptibly(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
-        }
+        stop(acceptor);
+        stop(eventLoops);
         tls.ifPresent(WatchedFile::close);
+    }
+
+    static void stop(EventLoopGroup group) {
+        group.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+                .awaitUninterruptibly(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,8 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -19,14 +18,13 @@ public final class EventLoopBarrier {
      */
     private static final long BYTES_BETWEEN_WAITS = 16L << 10;
 
-    private final Set<Executor> eventLoops = ConcurrentHashMap.newKeySet();
+    private final List<Executor> eventLoops;
     private CompletableFuture<Void> lastWait = CompletableFuture.completedFuture(null);
     private boolean isNewWait;
     private long bytesSinceWait;
 
-    /** Adds an event loop. Thread-safe. */
-    public void add(Executor eventLoop) {
-        eventLoops.add(eventLoop);
+    public EventLoopBarrier(List<Executor> eventLoops) {
+        this.eventLoops = List.copyOf(eventLoops);
     }
 
     /**

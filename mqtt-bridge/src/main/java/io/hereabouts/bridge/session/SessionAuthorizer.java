@@ -9,7 +9,6 @@ import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.subscription.SubscriptionListener;
-import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.schemas.avro.StoredAdmission;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +56,6 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private final Security security;
     private final ClientTable table;
     private final Subscriptions subscriptions;
-    private final Consumer<Subscription> updateIfNamed;
 
     /** For each connected client, the {@linkplain AccessControl#version version} of the file at its CONNACK. */
     private final Map<String, Long> connected = new HashMap<>();
@@ -76,15 +73,16 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
 
     private boolean needsPass;
 
-    /** @param updateIfNamed receives each checked subscription, so that a suspended one can resume */
+    /** The version of the file at the last tick. */
+    private long version;
+
     public SessionAuthorizer(
             EdgeConfig config,
             InstantSource monotonic,
             EdgeMetrics metrics,
             Security security,
             ClientTable table,
-            Subscriptions subscriptions,
-            Consumer<Subscription> updateIfNamed) {
+            Subscriptions subscriptions) {
         this.graceMillis = config.security()
                 .map(file -> GRACE_RELOADS * file.reload().toMillis())
                 .orElse(0L);
@@ -93,20 +91,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         this.security = security;
         this.table = table;
         this.subscriptions = subscriptions;
-        this.updateIfNamed = updateIfNamed;
-    }
-
-    /** Starts checking sessions after each change of the security file, if any. Call it before the edge starts. */
-    public void follow(EdgeLoop loop, Sessions sessions, SubscriptionService subscribing) {
-        security.access().ifPresent(access -> {
-            access.onChange(() -> loop.execute(this::fileChanged));
-            loop.every(EdgeLoop.TICK, () -> tick(sessions, subscribing::suspend));
-        });
-    }
-
-    void fileChanged() {
-        urgent.addAll(connected.keySet());
-        needsPass = true;
+        this.version = security.access().map(AccessControl::version).orElse(0L);
     }
 
     @Override
@@ -160,13 +145,21 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     private boolean hasFileChangedSinceConnect(String client) {
-        Long version = connected.get(client);
-        return version != null && version != security.access().orElseThrow().version();
+        Long atConnect = connected.get(client);
+        return atConnect != null && atConnect != security.access().orElseThrow().version();
     }
 
-    /** @param suspend receives each forbidden subscription to a named topic, which is kept but must match nothing */
-    void tick(Sessions sessions, Consumer<Subscription> suspend) {
-        postponed.takeDue(monotonic.millis(), client -> check(client, /* isDue= */ true, sessions, suspend));
+    void tick(Sessions sessions) {
+        if (security.access().isEmpty()) {
+            return;
+        }
+        long current = security.access().get().version();
+        if (current != version) {
+            version = current;
+            urgent.addAll(connected.keySet());
+            needsPass = true;
+        }
+        postponed.takeDue(monotonic.millis(), client -> check(client, /* isDue= */ true, sessions));
         if (needsPass && !pass.hasNext()) {
             needsPass = false;
             pass = sessions.directory.all().iterator();
@@ -175,7 +168,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         while (checks < CHECKS_PER_TICK && (!urgent.isEmpty() || !restored.isEmpty() || pass.hasNext())) {
             String client = takeNext();
             checks += 1 + subscriptions.table().countOf(client);
-            check(client, table.of(client).isConnected(), sessions, suspend);
+            check(client, table.of(client).isConnected(), sessions);
         }
     }
 
@@ -189,7 +182,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     /** @param isDue false to begin the grace period instead of removing anything */
-    private void check(String client, boolean isDue, Sessions sessions, Consumer<Subscription> suspend) {
+    private void check(String client, boolean isDue, Sessions sessions) {
         StoredAdmission stored = table.of(client).admission();
         if (stored == null) {
             return;
@@ -208,7 +201,8 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         }
         boolean isFinished = true;
         for (Subscription each : subscriptions.table().ofClient(client)) {
-            updateIfNamed.accept(each);
+            // A suspended subscription resumes if the file allows it again.
+            subscriptions.checkIfNamed(each);
             Optional<String> reason = security.whyForbidden(admission, acl, each);
             if (reason.isEmpty()) {
                 continue;
@@ -217,7 +211,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
             // allowed. A shared subscription would take messages away from the other members in the meantime.
             boolean isNeeded = table.of(client).isCatchingUp() && !each.isShared();
             if ((isDue && !isNeeded) || !access.mayJoinGroup(admission, each)) {
-                revoke(each, reason.get(), sessions, suspend);
+                revoke(each, reason.get(), sessions);
             } else {
                 isFinished = false;
             }
@@ -237,12 +231,13 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         }
     }
 
-    private void revoke(Subscription forbidden, String reason, Sessions sessions, Consumer<Subscription> suspend) {
+    private void revoke(Subscription forbidden, String reason, Sessions sessions) {
         String client = forbidden.client();
         security.audit().subscriptionRevoked(client, reason);
         if (forbidden.constraint().isByTopic()) {
             metrics.refused("subscribe", "suspended");
-            suspend.accept(forbidden);
+            subscriptions.suspend(forbidden, monotonic.millis());
+            var unused = sessions.storage.store(client);
             return;
         }
         subscriptions.remove(List.of(forbidden.key()));

@@ -39,8 +39,14 @@ public final class SessionService {
      * Runs the sessions on the edge loop. Blocks until the sessions that the edge had before its restart are restored.
      *
      * @param store the store that {@code sessions} was constructed with
+     * @param authorizer one of the listeners that {@code sessions} was constructed with
      */
-    public SessionService(EdgeLifecycle lifecycle, EdgeLoop loop, SessionStore store, Sessions sessions) {
+    public SessionService(
+            EdgeLifecycle lifecycle,
+            EdgeLoop loop,
+            SessionStore store,
+            Sessions sessions,
+            SessionAuthorizer authorizer) {
         this.fencing = lifecycle.fencing();
         this.loop = loop;
         this.store = store;
@@ -56,6 +62,7 @@ public final class SessionService {
         store.follow(sessions.reader::read);
         lifecycle.own(this::stop);
         loop.every(EdgeLoop.TICK, sessions::tick);
+        loop.every(EdgeLoop.TICK, () -> authorizer.tick(sessions));
         loop.every(Peers.ROUND, sessions.rounds::end);
         lifecycle.beforeClose(this::drain);
     }

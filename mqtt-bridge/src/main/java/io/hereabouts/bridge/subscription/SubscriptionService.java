@@ -377,9 +377,7 @@ public final class SubscriptionService {
     /** Makes a subscription match nothing, with immediate effect. Must be called on the edge loop. */
     public void suspend(Subscription served) {
         loop.assertInLoop();
-        subscriptions.restore(
-                served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id())),
-                MONOTONIC.millis());
+        subscriptions.suspend(served, MONOTONIC.millis());
         var unused = sessions.store(served.client());
     }
 

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +44,7 @@ public final class Subscriptions {
     private final Interests interests;
     private final SubscriptionTable table;
     private final Set<Subscription.Key> restoredWithRegion = new HashSet<>();
+    private final Set<Subscription.Key> namedToCheck = new HashSet<>();
 
     /** By client id, the keys of the subscriptions that have changed since {@link #takeChanged}. */
     private final Map<String, Set<Subscription.Key>> changed = new HashMap<>();
@@ -64,6 +66,12 @@ public final class Subscriptions {
 
     /** Adds a subscription whose interests have been acquired, in place of any subscription with the same key. */
     void serve(Subscription subscription) {
+        put(subscription);
+        // The rules may have changed while the SUBSCRIBE was pending, or while the session was stored.
+        checkIfNamed(subscription);
+    }
+
+    private void put(Subscription subscription) {
         Subscription previous = table.put(subscription);
         markChanged(subscription.key());
         if (previous != null) {
@@ -90,6 +98,27 @@ public final class Subscriptions {
     List<Subscription.Key> takeRestoredWithRegion() {
         List<Subscription.Key> keys = List.copyOf(restoredWithRegion);
         restoredWithRegion.clear();
+        return keys;
+    }
+
+    /** Makes a named subscription match nothing, with immediate effect. The caller must store the session. */
+    public void suspend(Subscription served, long now) {
+        Subscription suspended = served.with(new Constraint.Suspended(((Constraint.Named) served.constraint()).id()));
+        acquire(suspended, now);
+        put(suspended);
+    }
+
+    /** Marks a subscription below {@code hereabouts/in/} for a comparison with the rules and the security file. */
+    public void checkIfNamed(Subscription subscription) {
+        if (subscription.constraint().isByTopic()) {
+            namedToCheck.add(subscription.key());
+        }
+    }
+
+    /** Returns the named subscriptions that were added, restored or marked since the last call. */
+    public List<Subscription.Key> takeNamedToCheck() {
+        List<Subscription.Key> keys = List.copyOf(namedToCheck);
+        namedToCheck.clear();
         return keys;
     }
 

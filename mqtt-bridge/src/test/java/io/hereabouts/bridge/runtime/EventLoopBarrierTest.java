@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class EventLoopBarrierTest {
     @Test
     void shouldWaitForTheBusiestEventLoopOnceEnoughWasDispatched() {
-        var barrier = new EventLoopBarrier();
         Deque<Runnable> busy = new ArrayDeque<>();
-        barrier.add(busy::add);
-        barrier.add(Runnable::run);
+        var barrier = new EventLoopBarrier(List.of(busy::add, Runnable::run));
         assertThat(barrier.afterBatch(10_000)).isDone();
 
         CompletableFuture<Void> next = barrier.afterBatch(10_000);

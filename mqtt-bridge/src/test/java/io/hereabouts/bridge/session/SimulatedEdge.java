@@ -151,8 +151,8 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
 
         run = new RunId(Long.toHexString(random.nextLong()));
         PublicationLookup lookup = (user, key, publicationId, notBefore) -> isStored(publicationId);
-        authorizer = securityFile.map(file ->
-                new SessionAuthorizer(config, kafka, metrics, file.security, table, subscriptions, named -> {}));
+        authorizer = securityFile.map(
+                file -> new SessionAuthorizer(config, kafka, metrics, file.security, table, subscriptions));
         List<SessionListener> listeners = new ArrayList<>(List.of(activations));
         authorizer.ifPresent(listeners::add);
         sessions = new Sessions(
@@ -220,7 +220,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             interests.tick(kafka.now);
             activations.tick(kafka.now);
             sessions.tick();
-            authorizer.ifPresent(each -> each.tick(sessions, named -> {}));
+            authorizer.ifPresent(each -> each.tick(sessions));
             if (draining) {
                 sessions.coordinator.connections().stream().findFirst().ifPresent(ClientConnection::drain);
             }
@@ -244,9 +244,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
 
     /** Reloads the security file. A dead edge starts with these grants at its next run. */
     void reload(Map<String, Set<String>> grants) {
-        if (securityFile.orElseThrow().reload(grants)) {
-            loop.add(authorizer.orElseThrow()::fileChanged);
-        }
+        securityFile.orElseThrow().reload(grants);
     }
 
     boolean hasReadAllDeliveries() {

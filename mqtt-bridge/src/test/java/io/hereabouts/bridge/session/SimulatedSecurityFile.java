@@ -56,9 +56,9 @@ final class SimulatedSecurityFile implements Interests.Requests, AutoCloseable {
      *
      * @param next for each user, the topic filters that the user may subscribe to
      */
-    boolean reload(Map<String, Set<String>> next) {
+    void reload(Map<String, Set<String>> next) {
         if (has(next)) {
-            return false;
+            return;
         }
         AccessControl access = security.access().orElseThrow();
         long version = access.version();
@@ -67,7 +67,6 @@ final class SimulatedSecurityFile implements Interests.Requests, AutoCloseable {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> access.version() > version);
-        return true;
     }
 
     boolean has(Map<String, Set<String>> expected) {
