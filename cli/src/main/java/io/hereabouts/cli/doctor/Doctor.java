@@ -279,8 +279,8 @@ final class Doctor {
             return mqtt.address() + " accepts clients";
         } catch (Exception e) {
             String reason = MqttFailures.ofConnect(e, mqtt.client().build().getConfig(), "-h");
-            throw new FailedException(
-                    "cannot connect to " + mqtt.address() + ": " + reason + (needsLogin(reason) ? "; " + LOG_IN : ""));
+            throw new FailedException("cannot connect to " + mqtt.address() + ": " + reason
+                    + (MqttFailures.isAccessDenied(e) ? "; " + LOG_IN : ""));
         }
     }
 
@@ -348,12 +348,7 @@ final class Doctor {
      * {@code otherwise} for any other failure.
      */
     private static String advised(Exception failure, String otherwise) {
-        String reason = MqttFailures.of(failure);
-        return reason + "; " + (needsLogin(reason) ? LOG_IN : otherwise);
-    }
-
-    private static boolean needsLogin(String reason) {
-        return reason.contains("0x86 ") || reason.contains("0x87 ");
+        return MqttFailures.of(failure) + "; " + (MqttFailures.isAccessDenied(failure) ? LOG_IN : otherwise);
     }
 
     private static String descriptor(String wkt, String category) {

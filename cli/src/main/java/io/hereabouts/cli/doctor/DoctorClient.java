@@ -5,11 +5,9 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.MqttOptions;
-import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +91,7 @@ final class DoctorClient implements AutoCloseable {
     boolean roundTrip(String topic, String entity, Duration atMost) throws Exception {
         String payload = UUID.randomUUID().toString();
         long deadline = System.nanoTime() + atMost.toNanos();
-        Mqtt5PublishResult result = within(
+        within(
                 TIMEOUT,
                 "PUBLISH",
                 client.publish(Mqtt5Publish.builder()
@@ -105,10 +103,6 @@ final class DoctorClient implements AutoCloseable {
                                 .add(names.entity(), entity)
                                 .build())
                         .build()));
-        if (result.getError().isPresent()) {
-            throw new FailedException(
-                    "PUBLISH refused: " + MqttFailures.of(result.getError().get()));
-        }
         synchronized (arrival) {
             while (!received.contains(payload)) {
                 long left = deadline - System.nanoTime();

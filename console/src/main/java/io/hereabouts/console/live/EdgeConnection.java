@@ -16,6 +16,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.mqtt.MqttCredentials;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.security.Credentials;
 import io.hereabouts.security.HttpAuthenticator;
 import java.net.URI;
@@ -135,24 +136,19 @@ final class EdgeConnection implements AutoCloseable {
                 return new HttpStatusException(413, MqttFailures.of(cause));
             }
             if (cause instanceof Mqtt5MessageException) {
-                String reason = MqttFailures.of(cause);
-                return new HttpStatusException(status(reason), reason);
+                return new HttpStatusException(status(cause), MqttFailures.of(cause));
             }
         }
         return new HttpStatusException(
                 502, "no connection to the edge at " + edge + " (console.edge): " + MqttFailures.of(failure));
     }
 
-    /**
-     * Returns the HTTP status that corresponds to an MQTT reason code.
-     *
-     * @param reason in the format of {@link MqttFailures#of}: the number of the reason code, then its name
-     */
-    private int status(String reason) {
-        return switch (reason.replaceFirst("(?s)^\\w+ (\\w+).*", "$1")) {
-            case "BAD_USER_NAME_OR_PASSWORD", "NOT_AUTHORIZED" -> request.authorization() == null ? 401 : 403;
-            case "QUOTA_EXCEEDED", "CONNECTION_RATE_EXCEEDED" -> 429;
-            case "UNSPECIFIED_ERROR", "SERVER_UNAVAILABLE", "SERVER_BUSY", "SERVER_SHUTTING_DOWN" -> 503;
+    /** Returns the HTTP status that corresponds to the reason code of an MQTT refusal. */
+    private int status(Throwable refusal) {
+        return switch (MqttFailures.reasonCode(refusal).orElse(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR)) {
+            case BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED -> request.authorization() == null ? 401 : 403;
+            case QUOTA_EXCEEDED, CONNECTION_RATE_EXCEEDED -> 429;
+            case UNSPECIFIED_ERROR, SERVER_UNAVAILABLE, SERVER_BUSY, SERVER_SHUTTING_DOWN -> 503;
             default -> 400;
         };
     }

@@ -6,16 +6,20 @@ import com.hivemq.client.mqtt.MqttClientConfig;
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
 import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.ConnectionFailedException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5MessageException;
+import com.hivemq.client.mqtt.mqtt5.message.Mqtt5Message;
 import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
+import com.hivemq.client.mqtt.mqtt5.message.publish.pubrec.Mqtt5PubRec;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import io.hereabouts.runtime.ops.AddressAdvice;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
@@ -76,33 +80,44 @@ public final class MqttFailures {
      */
     public static String of(Throwable failure) {
         Throwable cause = cause(failure);
-        if (cause instanceof Mqtt5SubAckException refused) {
-            List<Mqtt5SubAckReasonCode> codes = refused.getMqttMessage().getReasonCodes();
-            return text(
+        return answerIn(cause)
+                .map(answer -> code(answer.code())
+                        + answer.reason().map(text -> ": " + text).orElse(""))
+                .orElseGet(() -> cause.getMessage() == null ? cause.toString() : cause.getMessage());
+    }
+
+    /** Returns the reason code that {@link #of} describes, or empty if the broker has sent none. */
+    public static Optional<ReasonCode> reasonCode(Throwable failure) {
+        return answerIn(cause(failure))
+                .map(answer -> ReasonCode.of(answer.code().getCode()));
+    }
+
+    /** Returns whether the broker has refused the user name or the password, or has not authorized the request. */
+    public static boolean isAccessDenied(Throwable failure) {
+        return reasonCode(failure)
+                .filter(code -> code == ReasonCode.BAD_USER_NAME_OR_PASSWORD || code == ReasonCode.NOT_AUTHORIZED)
+                .isPresent();
+    }
+
+    private record BrokerAnswer(Mqtt5ReasonCode code, Optional<MqttUtf8String> reason) {}
+
+    private static Optional<BrokerAnswer> answerIn(Throwable cause) {
+        Mqtt5Message packet = cause instanceof Mqtt5MessageException refused ? refused.getMqttMessage() : null;
+        if (packet instanceof Mqtt5SubAck ack) {
+            List<Mqtt5SubAckReasonCode> codes = ack.getReasonCodes();
+            return Optional.of(new BrokerAnswer(
                     codes.stream().filter(Mqtt5ReasonCode::isError).findFirst().orElse(codes.get(0)),
-                    refused.getMqttMessage().getReasonString());
+                    ack.getReasonString()));
+        } else if (packet instanceof Mqtt5PubAck ack) {
+            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+        } else if (packet instanceof Mqtt5PubRec ack) {
+            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+        } else if (packet instanceof Mqtt5ConnAck ack) {
+            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+        } else if (packet instanceof Mqtt5Disconnect disconnect) {
+            return Optional.of(new BrokerAnswer(disconnect.getReasonCode(), disconnect.getReasonString()));
         }
-        if (cause instanceof Mqtt5PubAckException refused) {
-            return text(
-                    refused.getMqttMessage().getReasonCode(),
-                    refused.getMqttMessage().getReasonString());
-        }
-        if (cause instanceof Mqtt5PubRecException refused) {
-            return text(
-                    refused.getMqttMessage().getReasonCode(),
-                    refused.getMqttMessage().getReasonString());
-        }
-        if (cause instanceof Mqtt5DisconnectException disconnect) {
-            return text(
-                    disconnect.getMqttMessage().getReasonCode(),
-                    disconnect.getMqttMessage().getReasonString());
-        }
-        if (cause instanceof Mqtt5ConnAckException refused) {
-            return text(
-                    refused.getMqttMessage().getReasonCode(),
-                    refused.getMqttMessage().getReasonString());
-        }
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return Optional.empty();
     }
 
     /**
@@ -148,10 +163,6 @@ public final class MqttFailures {
     /** Formats a reason code as its hexadecimal value and its name, such as {@code 0x87 NOT_AUTHORIZED}. */
     public static String code(Mqtt5ReasonCode code) {
         return String.format("0x%02X %s", code.getCode(), code);
-    }
-
-    private static String text(Mqtt5ReasonCode code, Optional<MqttUtf8String> reason) {
-        return code(code) + reason.map(text -> ": " + text).orElse("");
     }
 
     private static Throwable cause(Throwable failure) {
