@@ -225,6 +225,9 @@ class RefusalsIT {
                 .getMqttMessage();
         assertThat(puback.getReasonCode().getCode()).isEqualTo(0x97);
         assertThat(puback.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
+        assertThat(puback.getUserProperties().asList())
+                .map(property -> property.getName() + "=" + property.getValue())
+                .containsExactly("retained-full=true");
         client.blocking().publish(retained(MqttQos.AT_MOST_ONCE, "x"));
         client.blocking().publish(retained(MqttQos.AT_LEAST_ONCE, ""));
         assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);

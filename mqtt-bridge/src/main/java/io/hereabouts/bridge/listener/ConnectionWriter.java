@@ -243,13 +243,14 @@ final class ConnectionWriter {
     }
 
     /** Writes a PUBACK, PUBREC or PUBCOMP. For an MQTT 3 client, Netty's encoder omits the reason. */
-    void acknowledge(MqttMessageType type, int packetId, ReasonCode code, String reason) {
+    void acknowledge(
+            MqttMessageType type, int packetId, ReasonCode code, String reason, Map<String, String> userProperties) {
         if (code == ReasonCode.SUCCESS) {
             countIfUnread("");
             batch().addAcknowledgement(type, packetId);
             return;
         }
-        MqttProperties properties = explainIfWanted(3, reason, Map.of());
+        MqttProperties properties = explainIfWanted(3, reason, userProperties);
         answer(
                 new MqttMessage(
                         header(type), new MqttPubReplyMessageVariableHeader(packetId, (byte) code.code(), properties)),

@@ -4,12 +4,14 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.PublishIntake;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,7 +143,7 @@ final class IncomingPublishes {
                 .thenRun(() -> writer.executeIfOpen(() -> {
                     pendingReleases--;
                     incomplete.remove(packetId);
-                    writer.acknowledge(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "");
+                    writer.acknowledge(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "", Map.of());
                     writer.flush();
                 }));
     }
@@ -183,6 +185,7 @@ final class IncomingPublishes {
     private void write(Unanswered publish) {
         ReasonCode code = ReasonCode.SUCCESS;
         String reason = "";
+        Map<String, String> properties = Map.of();
         if (publish.stored().isCompletedExceptionally()) {
             Throwable failure = failureOf(publish.stored());
             reason = Objects.requireNonNullElse(
@@ -191,12 +194,20 @@ final class IncomingPublishes {
                 fail(reason);
                 return;
             }
-            code = ((RefusedException) failure).reason().code();
+            RefusedException.Reason refusal = ((RefusedException) failure).reason();
+            code = refusal.code();
+            if (refusal == RefusedException.Reason.RETAINED_FULL) {
+                properties = Map.of(UserPropertyNames.RETAINED_FULL, "true");
+            }
         } else if (publish.qos() == 2 && !isMqtt3) {
             incomplete.add(publish.packetId());
         }
         writer.acknowledge(
-                publish.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC, publish.packetId(), code, reason);
+                publish.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC,
+                publish.packetId(),
+                code,
+                reason,
+                properties);
     }
 
     private void checkTimeout() {

@@ -13,6 +13,13 @@ public final class UserPropertyNames {
     /** The names without a prefix. */
     public static final UserPropertyNames DEFAULT = new UserPropertyNames("");
 
+    /**
+     * The name of the PUBACK and PUBREC property which says that the memory for retained messages is full. Its reason
+     * code 0x97 also stands for temporary failures. The name has no prefix, because applications set no properties in
+     * these packets.
+     */
+    public static final String RETAINED_FULL = "retained-full";
+
     private final String prefix;
 
     // These names are built once, because they are needed for every publication.

@@ -13,6 +13,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
@@ -157,13 +158,19 @@ final class EdgeForwarder {
 
     /**
      * Drops RETAIN if the edge's retained memory is full, because that does not pass, and would stop the whole feed.
-     * Only the Reason String tells this refusal from an outage of Kafka, after which RETAIN must be kept.
+     * After an outage of Kafka, which has the same reason code, RETAIN must be kept.
      */
     private static CompletableFuture<Mqtt5PublishResult> publish(Mqtt5Publish message, Mqtt5AsyncClient edge) {
         return edge.publish(message)
-                .exceptionallyCompose(failure -> MqttFailures.of(failure).contains("edge.retained-bytes")
+                .exceptionallyCompose(failure -> isRetainedFull(failure)
                         ? edge.publish(message.extend().retain(false).build())
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isRetainedFull(Throwable failure) {
+        return failure instanceof Mqtt5PubAckException refusal
+                && refusal.getMqttMessage().getUserProperties().asList().stream()
+                        .anyMatch(property -> property.getName().toString().equals(UserPropertyNames.RETAINED_FULL));
     }
 
     private static int packetSize(Mqtt5Publish message) {
