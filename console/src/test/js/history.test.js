@@ -103,7 +103,7 @@ describe('series.js', () => {
             zones.push(new URL(url, 'http://console.example').searchParams.get('timeZone'));
             return zones.length > 1
                 ? Response.json({})
-                : Response.json({ error: 'timeZone: unknown' }, { status: 400 });
+                : Response.json({ error: 'unknown', field: 'timeZone' }, { status: 400 });
         };
         await askForSeries({ entity: 'van/7' }, DAY, { field: 'speed' });
         assert.deepEqual(zones, ['Europe/Berlin', 'UTC']);

@@ -234,7 +234,8 @@ describe('ruleforms.js', () => {
     });
 
     it("should find the field of the server's problem", () => {
-        const at = (reason, key, form) => locate(reason, { key, name: 'a.b' }, form.fields);
+        const at = (reason, key, form) =>
+            locate({ path: reason.split(':')[0], reason }, { key, name: 'a.b' }, form.fields);
         assert.equal(at('alarms.a.b.raise: column 3: bad', 'alarms', FORMS.alarm).text, 'column 3: bad');
         assert.equal(at('alarms.a.b.raise: bad', 'alarms', FORMS.alarm).field.label, 'Raise when');
         assert.equal(at('publish[2].location.lat: bad', 'publish', FORMS.device).field.label, 'Latitude');

@@ -72,7 +72,7 @@ class RowMappingTest {
                 file: {separator: ';;', encoding: UTF-16, decimal: x, colour: 1}""");
 
         assertThat(e.problems())
-                .extracting(line -> line.split(": ", 3)[1])
+                .extracting(InvalidDocumentException.DocumentProblem::path)
                 .containsExactlyInAnyOrder(
                         "entity",
                         "to",
@@ -112,7 +112,9 @@ class RowMappingTest {
                 "file: {name: '[(?<a>]'}|file.name: '[(?<a>]' is not a regular expression",
             })
     void shouldNameTheKeyOfWhatItRefuses(String text, String problem) {
-        assertThat(refused(text).problems()).anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
+        assertThat(refused(text).problems())
+                .map(Object::toString)
+                .anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
     }
 
     @ParameterizedTest

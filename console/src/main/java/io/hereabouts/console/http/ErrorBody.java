@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param error the explanation for people
  * @param path the position of the error in a descriptor; null for other errors
+ * @param field the parameter or field whose value is invalid; null if the error names none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record ErrorBody(String error, ErrorCode code, @Nullable String path) {}
+record ErrorBody(String error, ErrorCode code, @Nullable String path, @Nullable String field) {}

@@ -219,7 +219,7 @@ public final class Request {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new HttpStatusException(400, name + ": " + e.getMessage());
+            throw new HttpStatusException(400, name + ": " + e.getMessage(), name);
         }
     }
 

@@ -58,7 +58,9 @@ public final class Routes {
         this.routes = routes;
         this.logins = logins;
         routes.exception(
-                HttpStatusException.class, (e, http) -> refuse(http, e.status(), e.code(), e.getMessage(), null));
+                HttpStatusException.class,
+                (e, http) -> refuse(
+                        http, e.status(), new ErrorBody(String.valueOf(e.getMessage()), e.code(), null, e.field())));
         routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage()));
         routes.exception(
                 InvalidDescriptorException.class,
@@ -140,12 +142,16 @@ public final class Routes {
 
     private static void refuse(
             Context http, int status, ErrorCode code, @Nullable String error, @Nullable String path) {
+        refuse(http, status, new ErrorBody(String.valueOf(error), code, path, null));
+    }
+
+    private static void refuse(Context http, int status, ErrorBody body) {
         if (status == 401) {
             // A challenge for Basic makes a GIS tool ask for a password. The page's own API must not send it,
             // because the browser would open a dialog.
             String basic = http.path().startsWith("/api") ? "" : "Basic realm=\"hereabouts\", charset=\"UTF-8\", ";
             http.header("WWW-Authenticate", basic + "Bearer realm=\"hereabouts\"");
         }
-        http.status(status).json(new ErrorBody(String.valueOf(error), code, path));
+        http.status(status).json(body);
     }
 }

@@ -187,7 +187,7 @@ public final class ResolveApi {
         Geofence fence = valid.constraint().geofence();
         boolean readsWorld = request.caller().may(Permission.READ_WORLD);
         if (readsWorld && fence instanceof Geofence.OfEntity of) {
-            fence = filters.check(of).orElseThrow(() -> new HttpStatusException(422, of.refusal()));
+            fence = filters.check(of).orElseThrow(() -> new HttpStatusException(422, of.refusal(), "geofence"));
         }
         if (readsWorld && valid.descriptor().isPresent()) {
             // Moving references are accepted without their positions, because the edge decides who may follow them.

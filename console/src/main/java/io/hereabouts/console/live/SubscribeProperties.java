@@ -60,7 +60,7 @@ final class SubscribeProperties {
         ConstraintParser.Result result = new ConstraintParser(limits, NAMES)
                 .parse(name -> Stream.ofNullable(values.get(name)).toList());
         if (result instanceof ConstraintParser.Invalid invalid) {
-            throw new HttpStatusException(400, invalid.text());
+            throw new HttpStatusException(400, invalid.text(), invalid.property());
         }
         return (ConstraintParser.Valid) result;
     }

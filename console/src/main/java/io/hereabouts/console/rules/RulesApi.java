@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.console.rules.RefusedRulesException.Problem;
 import io.hereabouts.rules.RuleNeighborhood;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesSchema;
@@ -28,6 +27,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.InvalidDocumentException.DocumentProblem;
 import io.hereabouts.schemas.status.RuleProblem;
 import io.hereabouts.security.Audit;
 import io.hereabouts.world.WorldModel;
@@ -278,7 +278,7 @@ public final class RulesApi implements AutoCloseable {
                         .lineOf(costly.get().key(), costly.get().name());
                 throw new RefusedRulesException(
                         ErrorCode.RULES_TOO_COSTLY,
-                        List.of(new Problem(line, costly.get().toString())));
+                        List.of(new DocumentProblem(line, "", costly.get().toString())));
             }
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);

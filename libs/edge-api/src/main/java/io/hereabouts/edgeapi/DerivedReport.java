@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param publications the first {@link #MAX_LISTED} of them, in the order in which they are published
  * @param leftOut the number of items that give no publication; 1 if the whole message gives none because of a problem
  * @param problems the first {@link #MAX_LISTED} reasons for that, each with the index of its item
+ * @param complete whether no item lacks a value. Absent fields do not count, because many are optional.
  */
-public record DerivedReport(int count, List<Publication> publications, int leftOut, List<String> problems) {
+public record DerivedReport(
+        int count, List<Publication> publications, int leftOut, List<String> problems, boolean complete) {
 
     public static final int MAX_LISTED = 20;
 
@@ -33,13 +35,6 @@ public record DerivedReport(int count, List<Publication> publications, int leftO
             @Nullable String time,
             String payload,
             List<String> missing) {}
-
-    /** Returns whether no item lacks a value. Absent fields do not count, because many are optional. */
-    boolean isComplete() {
-        return leftOut == 0
-                && publications.stream()
-                        .allMatch(one -> one.missing().stream().allMatch(reason -> reason.startsWith("field ")));
-    }
 
     /** Formats the report with one line for each value, and an empty line before each publication. */
     List<String> lines() {

@@ -32,7 +32,7 @@ public record RuleReport(
 
     /** Returns whether a rule matches, finds all its values, and leaves out no item. */
     public boolean succeeded() {
-        return rule != null && missing.isEmpty() && (derived == null || derived.isComplete());
+        return rule != null && missing.isEmpty() && (derived == null || derived.complete());
     }
 
     /** Formats the report with one line for each value. */

@@ -58,8 +58,7 @@ final class DocumentLimits {
 
     private static void refuseIf(boolean isWrong, YAMLParser tokens, String reason) throws InvalidDocumentException {
         if (isWrong) {
-            throw new InvalidDocumentException(
-                    "line " + tokens.currentTokenLocation().getLineNr() + ": " + reason);
+            throw new InvalidDocumentException(tokens.currentTokenLocation().getLineNr(), reason);
         }
     }
 }

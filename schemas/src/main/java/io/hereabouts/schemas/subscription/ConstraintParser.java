@@ -52,10 +52,19 @@ public final class ConstraintParser {
      *
      * @param reason the value of the tag {@code reason} in the counter of refusals
      * @param text the reason string of the SUBACK
+     * @param property the name of the user property whose value is invalid; null if the text does not blame one value
      */
-    public record Invalid(String reason, ReasonCode code, String text) implements Result {
+    public record Invalid(String reason, ReasonCode code, String text, @Nullable String property) implements Result {
+        public Invalid(String reason, ReasonCode code, String text) {
+            this(reason, code, text, null);
+        }
+
         public Invalid(String reason, String text) {
             this(reason, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, text);
+        }
+
+        static Invalid value(String reason, String property, @Nullable String problem) {
+            return new Invalid(reason, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, property + ": " + problem, property);
         }
     }
 
@@ -121,14 +130,14 @@ public final class ConstraintParser {
 
     private Result checkDetection(Valid valid) {
         if (!valid.constraint.isFenced()) {
-            return new Invalid(
-                    "detect",
-                    names.detect() + ": needs " + names.geofence() + ", or a neighborhood with a moving stage");
+            return Invalid.value(
+                    "detect", names.detect(), "needs " + names.geofence() + ", or a neighborhood with a moving stage");
         }
         return valid.constraint.name().orElseThrow().length() > MAX_EVENT_NAME
-                ? new Invalid(
+                ? Invalid.value(
                         "detect",
-                        names.detect() + ": the subscription's name is longer than " + MAX_EVENT_NAME + " characters")
+                        names.detect(),
+                        "the subscription's name is longer than " + MAX_EVENT_NAME + " characters")
                 : valid;
     }
 
@@ -142,22 +151,22 @@ public final class ConstraintParser {
                             property.apply(names.dwell()),
                             property.apply(names.hysteresis()))
                     .orElse(null);
-        } catch (IllegalArgumentException e) {
-            return new Invalid("detect", names.prefix() + e.getMessage());
+        } catch (Detection.InvalidDetectionException e) {
+            return Invalid.value("detect", names.prefix() + e.property, e.problem);
         }
         try {
             geofence = property.apply(names.geofence())
                     .map(GeofenceCodec::readSent)
                     .orElse(null);
         } catch (IllegalArgumentException e) {
-            return new Invalid("geofence", names.geofence() + ": " + e.getMessage());
+            return Invalid.value("geofence", names.geofence(), e.getMessage());
         }
         try {
             filter = property.apply(names.contentFilter())
                     .map(ContentFilter::compile)
                     .orElse(null);
         } catch (IllegalArgumentException e) {
-            return new Invalid("content_filter", names.contentFilter() + ": " + e.getMessage());
+            return Invalid.value("content_filter", names.contentFilter(), e.getMessage());
         }
         Optional<String> text = property.apply(names.neighborhood());
         if (text.isEmpty()) {
@@ -169,7 +178,7 @@ public final class ConstraintParser {
         try {
             return inNeighborhood(id, descriptors.parse(text.get()), geofence, filter, detection);
         } catch (InvalidDescriptorException e) {
-            return new Invalid("descriptor", names.neighborhood() + ": " + e.getMessage());
+            return Invalid.value("descriptor", names.neighborhood(), e.getMessage());
         }
     }
 

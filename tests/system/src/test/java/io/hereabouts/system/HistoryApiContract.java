@@ -264,6 +264,14 @@ abstract class HistoryApiContract {
     }
 
     @Test
+    void shouldNameAnUnknownTimeZoneInTheFieldOfTheError() throws Exception {
+        assertThat(api.expect(400, "GET", "history/series?entity=a&field=a&timeZone=Berlin", "")
+                        .path("field")
+                        .asText())
+                .isEqualTo("timeZone");
+    }
+
+    @Test
     void shouldRevealNeitherTheWorldNorTheStateWithReadHistoryAlone() throws Exception {
         ApiClient analyst = api.with("Authorization", HttpAuthenticator.basic("analyst", "secret"));
 

@@ -430,7 +430,12 @@ class HttpApiIT {
         reader.expect(403, "POST", "live", "{'topicFilter':'#'}");
         reader.expect(403, "POST", "publish", "{'topic':'open/a'}");
         String fence = "{'properties':{'geofence':'ENTITY (unknown)'}}";
-        reader.expect(422, "POST", "constraint", fence);
+        assertThat(reader.expect(422, "POST", "constraint", fence).path("field").asText())
+                .isEqualTo("geofence");
+        assertThat(reader.expect(400, "POST", "constraint", "{'properties':{'content-filter':'('}}")
+                        .path("field")
+                        .asText())
+                .isEqualTo("content-filter");
         assertThat(writer.expect(200, "POST", "constraint", fence))
                 .hasToString("{\"area\":null,\"checkedAgainstWorld\":false}");
     }

@@ -230,6 +230,10 @@ class RulesIT {
         assertThat(rules("ann", "apply", costly).text()).contains("line 7: collections.stops is too costly");
         assertThat(ann.expect(422, "PUT", "rules/collections/stops", stops).at("/problems/0/line"))
                 .hasToString("null");
+        assertThat(ann.expect(400, "PUT", "rules", "{'alarms':{'full':{}}}")
+                        .at("/problems/0/path")
+                        .asText())
+                .startsWith("alarms.full.");
         ann.expect(400, "PUT", "rules", "");
         ann.expect(200, "PUT", "rules?dryRun=true", "{}");
         assertThat(ann.expect(200, "GET", "rules/versions", "")

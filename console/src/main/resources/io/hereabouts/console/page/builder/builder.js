@@ -405,9 +405,7 @@ function report(error) {
     const slots = findAll($('form'), '[data-path]');
     slots.forEach((slot) => fill(slot));
     if (!error) return mark(null);
-    // The message about an invalid user property begins with the name of that property.
-    const property = error.message.split(':')[0].replace(session.propertyPrefix, '');
-    const path = (error instanceof ApiError && error.path) || `$.${property}`;
+    const path = error instanceof ApiError ? error.path || (error.field ? `$.${error.field}` : '$') : '$';
     const paths = slots.map((slot) => required(slot.dataset.path));
     const slot = slots[paths.indexOf(nearest(path, paths))];
     if (slot) fill(slot, error.message.replace(`${path}: `, ''));

@@ -17,11 +17,13 @@ export class ApiError extends Error {
      * @param {number} status the HTTP status
      * @param {Problem} problem
      */
-    constructor(status, { error, path, problems = [] }) {
+    constructor(status, { error, path, field, problems = [] }) {
         super(error);
         this.status = status;
         /** For an invalid descriptor, the JSON path of the invalid value. */
         this.path = path;
+        /** The parameter or field whose value is invalid. */
+        this.field = field;
         /** For invalid rules, the reasons with their lines. */
         this.problems = problems;
     }

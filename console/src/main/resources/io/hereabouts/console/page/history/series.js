@@ -1,9 +1,9 @@
 // Chooses the fields that a chart offers, asks `api/history/series`, and prepares the answers for drawing.
 
-import { queryString, request, statusOf } from '../common/api.js';
+import { ApiError, queryString, request } from '../common/api.js';
 import { rangeQuery } from './range.js';
 import { fieldsOf } from '../common/readings.js';
-import { messageOf, required } from '../common/values.js';
+import { required } from '../common/values.js';
 
 /** @import { Payload, Series } from '#api' */
 /** @import { Range } from './range.js' */
@@ -75,7 +75,7 @@ export function askForSeries({ descriptor, ...entity }, range, parameters, signa
         return request(descriptor ? 'POST' : 'GET', `history/series?${query}`, descriptor, signal);
     }
     return ask(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
-        if (statusOf(error) === 400 && messageOf(error).startsWith('timeZone:')) return ask('UTC');
+        if (error instanceof ApiError && error.field === 'timeZone') return ask('UTC');
         throw error;
     });
 }

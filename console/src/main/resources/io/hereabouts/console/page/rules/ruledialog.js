@@ -115,14 +115,14 @@ export function editRule(
         if (error instanceof Conflict) return explainConflict(error);
         if (statusOf(error) === 412) return SAVE_AGAIN;
         if (!(error instanceof ApiError) || !error.problems.length) return messageOf(error);
-        return error.problems.map(({ reason }) => {
+        return error.problems.map((problem) => {
             for (const [index, change] of refused.entries()) {
-                const found = locate(reason, change, parts[index].fields);
+                const found = locate(problem, change, parts[index].fields);
                 if (!found) continue;
                 parts[index].blame(found.field);
                 return h('p', `${found.field.label}: ${found.text}`);
             }
-            return h('p', reason);
+            return h('p', problem.reason);
         });
     }
 

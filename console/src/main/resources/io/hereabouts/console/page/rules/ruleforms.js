@@ -645,16 +645,16 @@ export function hiddenKeys(fields, keys) {
  * Finds the field that a problem from the server is about, such as `alarms.full.raise: is missing`. Returns the field
  * and the rest of the text, or undefined if the problem is about something else.
  *
- * @param {string} reason
+ * @param {{path: string, reason: string}} problem
  * @param {{key: string, name: string}} rule
  * @param {Field[]} fields
  */
-export function locate(reason, { key, name }, fields) {
-    const prefix = key === 'publish' ? /^publish\[\d+]\./.exec(reason)?.[0] : `${key}.${name}.`;
-    if (!prefix || !reason.startsWith(prefix)) return undefined;
-    const [, path, text] = /^([\w.-]+)\S*: (.*)/s.exec(reason.slice(prefix.length)) ?? [];
+export function locate({ path: whole, reason }, { key, name }, fields) {
+    const prefix = key === 'publish' ? /^publish\[\d+]\./.exec(whole)?.[0] : `${key}.${name}.`;
+    if (!prefix || !whole.startsWith(prefix)) return undefined;
+    const path = whole.slice(prefix.length).split('[')[0];
     const field =
         fields.find((each) => each.name === path) ??
         fields.findLast((each) => `${path}.`.startsWith(`${pathOf(each)}.`));
-    return field && { field, text };
+    return field && { field, text: reason.replace(`${whole}: `, '') };
 }

@@ -24,6 +24,18 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
 
+    /** Thrown if the value of {@code detect}, {@code dwell} or {@code hysteresis} is invalid or missing. */
+    public static final class InvalidDetectionException extends IllegalArgumentException {
+        public final String property;
+        public final String problem;
+
+        InvalidDetectionException(String property, String problem) {
+            super(property + ": " + problem);
+            this.property = property;
+            this.problem = problem;
+        }
+    }
+
     public Detection {
         events = Collections.unmodifiableSet(EnumSet.copyOf(events));
     }
@@ -32,23 +44,23 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
      * Parses the values of the user properties {@code detect}, {@code dwell} and {@code hysteresis}.
      *
      * @return empty if all three are absent
-     * @throws IllegalArgumentException if a value is invalid or missing. The message begins with the property's name.
+     * @throws InvalidDetectionException if a value is invalid or missing
      */
     public static Optional<Detection> parse(
             Optional<String> detect, Optional<String> dwell, Optional<String> hysteresis) {
         if (detect.isEmpty()) {
             if (dwell.isPresent() || hysteresis.isPresent()) {
-                throw new IllegalArgumentException(
-                        (dwell.isPresent() ? "dwell" : "hysteresis") + ": given without detect");
+                throw new InvalidDetectionException(dwell.isPresent() ? "dwell" : "hysteresis", "given without detect");
             }
             return Optional.empty();
         }
         Set<Event> events = events(detect.get());
         if (events.contains(Event.DWELL) != dwell.isPresent()) {
-            throw new IllegalArgumentException(
+            throw new InvalidDetectionException(
+                    "dwell",
                     dwell.isPresent()
-                            ? "dwell: given, but detect does not list the event dwell"
-                            : "dwell: is missing, expected the seconds after which the event dwell is sent");
+                            ? "given, but detect does not list the event dwell"
+                            : "is missing, expected the seconds after which the event dwell is sent");
         }
         return Optional.of(new Detection(
                 events,
@@ -63,13 +75,13 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
                     .map(Event::parse)
                     .collect(Collectors.toSet());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("detect: " + e.getMessage(), e);
+            throw new InvalidDetectionException("detect", String.valueOf(e.getMessage()));
         }
     }
 
     private static double number(String name, String text, String unit) {
         if (!NUMBER.matcher(text.strip()).matches()) {
-            throw new IllegalArgumentException(name + ": is '" + text + "', expected " + unit + " from 0 to 999999999");
+            throw new InvalidDetectionException(name, "is '" + text + "', expected " + unit + " from 0 to 999999999");
         }
         return Double.parseDouble(text);
     }

@@ -60,7 +60,10 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
                         .limit(DerivedReport.MAX_LISTED)
                         .map(one -> (one.index() == null ? "" : "item " + one.index() + ", ") + one.key() + ": "
                                 + one.reason())
-                        .toList());
+                        .toList(),
+                problems.isEmpty()
+                        && publications.stream()
+                                .allMatch(one -> one.metadata().problems().isEmpty()));
     }
 
     private static DerivedReport.Publication describe(Derived one, Function<Location, String> place) {

@@ -45,9 +45,8 @@ public record CollectionRule(
         Optional<Detection> detection = Optional.empty();
         try {
             detection = Detection.parse(detect, dwell, hysteresis);
-        } catch (IllegalArgumentException e) {
-            String[] keyAndReason = String.valueOf(e.getMessage()).split(": ", 2);
-            entry.problem(keyAndReason[0], keyAndReason[1]);
+        } catch (Detection.InvalidDetectionException e) {
+            entry.problem(e.property, e.problem);
         }
         double maxSpeed = entry.parsed("max-speed", text -> RuleKeys.number(text, 1, "km/h"))
                 .orElse(Double.POSITIVE_INFINITY);

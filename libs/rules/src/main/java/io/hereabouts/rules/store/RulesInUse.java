@@ -48,7 +48,10 @@ public record RulesInUse(RulesVersion version, RuleSet rules, Optional<String> r
 
     private static String describe(Throwable failure) {
         return failure instanceof InvalidDocumentException invalid
-                ? invalid.problems().stream().limit(REPORTED_PROBLEMS).collect(Collectors.joining("; "))
+                ? invalid.problems().stream()
+                        .limit(REPORTED_PROBLEMS)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining("; "))
                 : failure.toString();
     }
 }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.hereabouts.model.text.Spelling;
+import io.hereabouts.runtime.settings.InvalidDocumentException.DocumentProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ public final class StrictObject {
      * @param lines the line number at which each path begins, counted from 1
      * @param problems the error messages that have been recorded so far, by line number
      */
-    private record Source(boolean isJson, Map<String, Integer> lines, Map<Integer, Set<String>> problems) {}
+    private record Source(boolean isJson, Map<String, Integer> lines, Map<Integer, Set<DocumentProblem>> problems) {}
 
     private final String path;
     private final ObjectNode node;
@@ -108,14 +109,13 @@ public final class StrictObject {
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith(" "))
                     .collect(Collectors.joining(": "));
-            String where =
-                    e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
-            throw new InvalidDocumentException(List.of(where + (isJson ? "malformed JSON: " : "") + reason));
+            Integer line = e.getLocation() == null ? null : e.getLocation().getLineNr();
+            throw new InvalidDocumentException(line, (isJson ? "malformed JSON: " : "") + reason);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         if (!root.isObject()) {
-            throw new InvalidDocumentException(List.of("expected " + anObject(file) + " with " + keys));
+            throw new InvalidDocumentException("expected " + anObject(file) + " with " + keys);
         }
         T result = reader.apply(new StrictObject("", root, file));
         if (!file.problems.isEmpty()) {
@@ -158,7 +158,7 @@ public final class StrictObject {
         int line = file.lines().getOrDefault(at(key), file.lines().getOrDefault(path, 1));
         file.problems()
                 .computeIfAbsent(line, first -> new LinkedHashSet<>())
-                .add("line " + line + ": " + at(key) + ": " + what);
+                .add(new DocumentProblem(line, at(key), at(key) + ": " + what));
     }
 
     private void wrongValue(String key, String expected, JsonNode found) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,7 +118,7 @@ public final class WatchedFile<T> implements AutoCloseable {
         } catch (IOException e) {
             refuse("cannot be read: " + e.getMessage() + advice(e));
         } catch (InvalidDocumentException e) {
-            refuse(String.join("; ", e.problems()));
+            refuse(e.problems().stream().map(String::valueOf).collect(Collectors.joining("; ")));
         } catch (RuntimeException e) {
             LOG.error("Failed to reload {} {}", setting, path, e);
             counter.accept("refused");
