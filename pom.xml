@@ -46,7 +46,7 @@
     <!-- Kafka 4.3.0 to 4.4.0 can leave hanging transactions (KAFKA-20734); see TransactionMarkersIT. -->
     <kafka.version>4.2.2</kafka.version>
     <avro.version>1.12.2</avro.version>
-    <hivemq-client.version>1.3.13</hivemq-client.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.21.Final</netty.version>
@@ -188,8 +188,6 @@
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
 
       <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>${hivemq-client.version}</version></dependency>
-      <!-- HiveMQ's client would otherwise bring the outdated version 2.1.2. -->
-      <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>4.0.5</version></dependency>
       <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>1.2.5</version></dependency>
 
       <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
