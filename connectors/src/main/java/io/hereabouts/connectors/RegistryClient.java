@@ -21,8 +21,8 @@ import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a user's schema registry that implements the REST API of Confluent Schema Registry. Confluent's own
- * client is not used because it is not on Maven Central. Responses are not cached. Thread-safe.
+ * A client of a user's schema registry that implements the REST API of Confluent Schema Registry. Responses are not
+ * cached. Thread-safe.
  */
 public final class RegistryClient {
 
