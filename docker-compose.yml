@@ -56,7 +56,7 @@ services:
     image: apache/kafka:4.2.2
     stop_grace_period: 30s
     environment:
-      # Kafka refuses a volume with another cluster id, such as that of Hereabouts 3.0.0; see docs/guides/upgrading.md.
+      # Never change this id, because Kafka refuses an existing volume that has another one.
       CLUSTER_ID: hereabouts-4-one-nodeA
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller

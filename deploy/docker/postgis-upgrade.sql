@@ -10,7 +10,6 @@ SELECT format('ALTER DATABASE %I REFRESH COLLATION VERSION', datname)
 FROM pg_database
 WHERE datcollversion <> pg_database_collation_actual_version(oid) \gexec
 
--- The image of 3.0.0 has also created other extensions of PostGIS. They are unused, so they are left alone.
 SELECT 'ALTER EXTENSION postgis UPDATE'
 FROM pg_available_extensions
 WHERE name = 'postgis' AND installed_version <> default_version \gexec
