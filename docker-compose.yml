@@ -17,11 +17,23 @@ x-world: &world
   HEREABOUTS_WORLD_POSTGIS_PASSWORD: ${POSTGIS_PASSWORD:-hereabouts}
   HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx1g}
 
-# Only the service 'topics' builds this image, because Docker may refuse concurrent builds of the same image name. The
-# other services wait for 'topics'.
-x-hereabouts: &hereabouts
-  image: hereabouts
+# By default, Docker lets the log of a container grow until the disk is full.
+x-logging: &logging
+  driver: json-file
+  options:
+    max-size: 10m
+    max-file: "5"
+
+# Compose would otherwise ask Docker Hub for an image before it builds that image.
+x-own-image: &own-image
   pull_policy: never
+  logging: *logging
+
+# Only the service 'topics' builds this image, because Docker may refuse concurrent builds of the same image name. The
+# other services wait for 'topics'. If HEREABOUTS_IMAGE names a published image, you pull that image instead.
+x-hereabouts: &hereabouts
+  <<: *own-image
+  image: ${HEREABOUTS_IMAGE:-hereabouts}
 
 # The direct dependency on Kafka makes docker-compose 1.29 stop Kafka last, so that the other services can still commit.
 x-kafka-ready: &kafka-ready
@@ -41,8 +53,8 @@ x-postgis-ready: &postgis-ready
 x-docker-host: &docker-host ["host.docker.internal:host-gateway"]
 
 x-psql: &psql
+  <<: *own-image
   image: hereabouts-postgis
-  pull_policy: never
   user: postgres
   entrypoint: ["psql", "-h", "postgis", "-U", "hereabouts", "-v", "ON_ERROR_STOP=1"]
   environment:
@@ -54,6 +66,7 @@ x-psql: &psql
 services:
   kafka:
     image: apache/kafka:4.2.2
+    logging: *logging
     stop_grace_period: 30s
     environment:
       # Never change this id, because Kafka refuses an existing volume that has another one.
@@ -89,6 +102,7 @@ services:
     restart: unless-stopped
 
   postgis:
+    <<: *own-image
     image: hereabouts-postgis
     build:
       context: deploy/docker
@@ -117,7 +131,8 @@ services:
     build:
       context: .
       dockerfile: deploy/docker/Dockerfile
-      target: hereabouts
+      args:
+        PUBLISHED_IMAGE: ${HEREABOUTS_IMAGE:-}
     command: topics init
     environment: *settings
     healthcheck:
@@ -190,6 +205,7 @@ services:
 
   # Clients reach the edges and the console only through this load balancer, which finds them by DNS.
   haproxy:
+    <<: *own-image
     image: hereabouts-haproxy
     build:
       context: deploy/docker
@@ -238,6 +254,7 @@ services:
 
   # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:
+    <<: *own-image
     image: hereabouts-prometheus
     build:
       context: deploy/docker
@@ -259,6 +276,7 @@ services:
       - --set=password=${HISTORY_READER_PASSWORD:-history}
 
   grafana:
+    <<: *own-image
     image: hereabouts-grafana
     build:
       context: deploy/docker
@@ -288,12 +306,17 @@ services:
   # Runs a hereabouts command: docker compose run --rm cli COMMAND
   # The directory named by the variable FILES (by default this directory) is the command's working directory.
   cli:
-    image: hereabouts-cli
+    <<: *own-image
+    image: ${HEREABOUTS_IMAGE:-hereabouts}-cli
     build:
       context: .
       dockerfile: deploy/docker/Dockerfile
-      target: cli
+      args:
+        PUBLISHED_IMAGE: ${HEREABOUTS_IMAGE:-}
+        GDAL: "true"
     profiles: ["cli"]
+    user: root
+    entrypoint: ["/opt/hereabouts/as-owner", "/opt/hereabouts/bin/hereabouts"]
     environment:
       <<: *world
       HEREABOUTS_MQTT_HOST: haproxy

@@ -79,16 +79,21 @@ jobs:
           tar -xzf "$ASSETS/hereabouts-$VERSION.tar.gz" -C "$RUNNER_TEMP"
           "$RUNNER_TEMP/hereabouts-$VERSION/bin/hereabouts" demo --for 20s
 
-      - name: Build the image for each platform and start it as the chart does
+      # Compose appends -cli to the name of the image for its service 'cli'.
+      - name: Build the images for each platform and start them as the chart does
         run: |
-          for arch in amd64 arm64; do
-            docker buildx build --load --platform "linux/$arch" --file deploy/docker/Dockerfile --target hereabouts \
-              --tag "$IMAGE:$VERSION-$arch" \
+          build() { # TAG [OPTION…]
+            docker buildx build --load --platform "linux/$arch" --file deploy/docker/Dockerfile \
+              --tag "$IMAGE:$1-$arch" "${@:2}" \
               --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
               --label "org.opencontainers.image.revision=$GITHUB_SHA" \
               --label "org.opencontainers.image.version=$VERSION" .
-            docker run --rm --platform "linux/$arch" --read-only --tmpfs /tmp:exec --cap-drop ALL \
-              "$IMAGE:$VERSION-$arch" --version | grep -Fx "hereabouts $VERSION"
+            docker run --rm --platform "linux/$arch" --read-only --tmpfs /tmp --cap-drop ALL \
+              "$IMAGE:$1-$arch" --version | grep -Fx "hereabouts $VERSION"
+          }
+          for arch in amd64 arm64; do
+            build "$VERSION"
+            build "$VERSION-cli" --build-arg GDAL=true
           done
 
       - name: Package the chart with the name of the image
@@ -104,7 +109,7 @@ jobs:
         run: |
           (cd "$ASSETS" && sha256sum "hereabouts-$VERSION.tar.gz" >"hereabouts-$VERSION.tar.gz.sha256")
           {
-            echo "- Image: \`$IMAGE:$VERSION\`"
+            echo "- Image: \`$IMAGE:$VERSION\`, and with GDAL \`$IMAGE:$VERSION-cli\`"
             echo "- Helm chart: \`$CHARTS/hereabouts\`, version $VERSION"
             awk -v version="$VERSION" '/^## / { inside = ($2 == version); next } inside' CHANGELOG.md \
               | sed -E "s|\]\(([^):#][^):]*)\)|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1)|g"
@@ -117,9 +122,11 @@ jobs:
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$IMAGE:$VERSION-amd64"
-          docker push "$IMAGE:$VERSION-arm64"
-          docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE:$VERSION-amd64" "$IMAGE:$VERSION-arm64"
+          for image in "$IMAGE:$VERSION" "$IMAGE:$VERSION-cli"; do
+            docker push "$image-amd64"
+            docker push "$image-arm64"
+            docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          done
           helm push "$RUNNER_TEMP/hereabouts-$VERSION.tgz" "$CHARTS"
           prerelease=false
           [[ $VERSION != *-* ]] || prerelease=true

@@ -1,7 +1,11 @@
-# Builds two images. The target 'hereabouts' contains the hereabouts command, which runs every kind of server. The
-# target 'cli' adds GDAL, which 'world import' needs for some file formats. BuildKit is not required.
+# Builds the image of the hereabouts command, which runs the demo, 'up' and every kind of server. BuildKit is not
+# required.
 
 FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-17-noble AS poms
+# Compose builds any image that is missing, and would give this build of the checkout the name of the published image.
+ARG PUBLISHED_IMAGE=""
+RUN [ -z "$PUBLISHED_IMAGE" ] || { echo "HEREABOUTS_IMAGE is set, so Compose does not build $PUBLISHED_IMAGE;" \
+    "pull that image and $PUBLISHED_IMAGE-cli with 'docker pull', or unset the variable" >&2; exit 1; }
 WORKDIR /src
 COPY . .
 RUN find . ! -type d ! -name pom.xml -delete && find . -type d -empty -delete
@@ -24,9 +28,16 @@ RUN groupadd --system --gid 10001 hereabouts \
 RUN install -d -o 10000 -g 0 /var/lib/hereabouts-edges \
     && install -d -o 10001 -g 10001 -m 700 /var/lib/hereabouts-secrets
 COPY --from=build /src/cli/target/quick/hereabouts /opt/hereabouts
-COPY deploy/docker/as-owner deploy/docker/health deploy/docker/with-edge-id /opt/hereabouts/
+COPY deploy/docker/as-owner deploy/docker/entrypoint deploy/docker/health deploy/docker/with-edge-id /opt/hereabouts/
 # The scripts have the permissions of the checkout. The class data sharing archive makes containers start faster.
-RUN cd /opt/hereabouts && chmod 755 as-owner health with-edge-id && bin/hereabouts --archive-classes
+RUN cd /opt/hereabouts && chmod 755 as-owner entrypoint health with-edge-id \
+    && bin/hereabouts --archive-classes && bin/hereabouts --version
+# 'world import' needs GDAL for some file formats. GDAL installs over a hundred packages that the servers do not need,
+# so only the image of Compose's service 'cli' has it.
+ARG GDAL=false
+RUN [ "$GDAL" = false ] || { apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends gdal-bin \
+    && rm -rf /var/lib/apt/lists/*; }
 # Kubernetes can verify that a user is not root only if the user is given as a number.
 USER 10001:10001
 WORKDIR /var/lib/hereabouts
@@ -36,12 +47,4 @@ ENV HEREABOUTS_HTTP_HOST=0.0.0.0 LANG=C.UTF-8
 ENV PATH=/opt/hereabouts/bin:$PATH
 EXPOSE 1883 8000 8080 9400
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["/opt/hereabouts/health"]
-ENTRYPOINT ["/opt/hereabouts/bin/hereabouts"]
-
-# GDAL is in a separate image, because it installs over a hundred packages that the servers do not need.
-FROM hereabouts AS cli
-USER root
-RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends gdal-bin \
-    && rm -rf /var/lib/apt/lists/*
-ENTRYPOINT ["/opt/hereabouts/as-owner", "/opt/hereabouts/bin/hereabouts"]
+ENTRYPOINT ["/opt/hereabouts/entrypoint"]

@@ -38,8 +38,15 @@ x-broker-settings: &broker-settings
   KAFKA_LISTENER_NAME_OUTSIDE_PLAIN_SASL_JAAS_CONFIG: *login
   KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG: *login
 
+x-logging: &logging
+  driver: json-file
+  options:
+    max-size: 10m
+    max-file: "5"
+
 x-broker: &broker
   image: apache/kafka:4.2.2
+  logging: *logging
   stop_grace_period: 30s
   healthcheck:
     test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/9092"]
@@ -63,6 +70,7 @@ services:
   # Creates a self-signed certificate for the brokers unless one exists, and writes the settings file for Kafka clients.
   kafka-keys:
     image: apache/kafka:4.2.2
+    logging: *logging
     user: root
     environment:
       PASSWORD: ${KAFKA_PASSWORD}

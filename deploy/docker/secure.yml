@@ -44,6 +44,12 @@ services:
 
   haproxy-tls:
     image: hereabouts-haproxy-tls
+    pull_policy: never
+    logging:
+      driver: json-file
+      options:
+        max-size: 10m
+        max-file: "5"
     build:
       context: deploy/docker
       dockerfile: haproxy.Dockerfile

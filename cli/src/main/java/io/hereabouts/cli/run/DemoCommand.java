@@ -12,11 +12,13 @@ import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.runtime.settings.DurationConverter;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,6 +50,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"hereabouts demo", "hereabouts demo --for 20s --verbose"})
 public final class DemoCommand implements Callable<Integer> {
+
+    private static final Pattern ADDRESS_VARIABLE = Pattern.compile("HEREABOUTS_(MQTT|CONSOLE|HTTP)_(HOST|PORT|URL)");
 
     @Option(
             names = "--for",
@@ -86,6 +91,10 @@ public final class DemoCommand implements Callable<Integer> {
             description = "also print each message that a subscriber receives")
     private boolean verbose;
 
+    /** Makes the demo listen where {@code up} would, because Docker publishes and checks only known ports. */
+    @Option(names = "--in-container", hidden = true)
+    private boolean inContainer;
+
     @Spec
     private CommandSpec spec;
 
@@ -116,23 +125,7 @@ public final class DemoCommand implements Callable<Integer> {
         // Generating the town takes most of a second. To save time, it is done in the background while the HTTP
         // server starts.
         CompletableFuture<Town> town = CompletableFuture.supplyAsync(() -> Town.generate(Town.DEFAULT_SEED));
-        // The user's settings and environment are ignored, so that the demo cannot change a real system.
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data",
-                        directory.toString(),
-                        "webhooks.secrets-directory",
-                        directory.resolve("secrets").toString(),
-                        "kafka.port",
-                        "0",
-                        "console.port",
-                        String.valueOf(consolePort),
-                        "http.port",
-                        "0",
-                        "mqtt.port",
-                        String.valueOf(port)),
-                Map.of());
+        StackSettings settings = settings(directory);
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         spec.commandLine()
                 .getErr()
@@ -159,6 +152,22 @@ public final class DemoCommand implements Callable<Integer> {
             return new Demo(town.join(), "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print, trace)
                     .run(limit, end);
         }
+    }
+
+    /** Ignores the user's settings, apart from the addresses in a container, so that no real system is changed. */
+    private StackSettings settings(Path directory) throws InvalidSettingsException {
+        Map<String, String> own =
+                new HashMap<>(Map.of("mqtt.port", "" + port, "console.port", "" + consolePort, "http.port", "0"));
+        Map<String, String> environment = new HashMap<>();
+        if (inContainer) {
+            own.values().removeIf("0"::equals);
+            environment.putAll(System.getenv());
+            environment.keySet().removeIf(ADDRESS_VARIABLE.asMatchPredicate().negate());
+        }
+        own.put("kafka.port", "0");
+        own.put("data", directory.toString());
+        own.put("webhooks.secrets-directory", directory.resolve("secrets").toString());
+        return Settings.load(Optional.empty(), own, environment);
     }
 
     private Duration limit() throws InputException {

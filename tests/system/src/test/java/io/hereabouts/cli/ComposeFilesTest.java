@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.AppInfoParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,61 @@ class ComposeFilesTest {
 
         assertThat(services(BASE).at(dependencies).fieldNames()).toIterable().contains("kafka");
         assertThat(services(CLUSTER).at(dependencies).fieldNames()).toIterable().contains("kafka-2", "kafka-3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, SECURE, CLUSTER})
+    void shouldPullNoImageButKafka(String file) throws IOException {
+        assertThat(servicesWithImage(file)).isNotEmpty().allSatisfy((name, service) -> {
+            boolean isKafka = service.path("image").asText().startsWith("apache/kafka:");
+            assertThat(service.path("pull_policy").asText()).as(name).isEqualTo(isKafka ? "" : "never");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, SECURE, CLUSTER})
+    void shouldBoundTheLogOfEveryContainer(String file) throws IOException {
+        assertThat(servicesWithImage(file)).isNotEmpty().allSatisfy((name, service) -> assertThat(
+                        service.path("logging").toString())
+                .as(name)
+                .isIn(
+                        "{\"driver\":\"none\"}",
+                        "{\"driver\":\"json-file\",\"options\":{\"max-size\":\"10m\",\"max-file\":\"5\"}}"));
+    }
+
+    @Test
+    void shouldTakeEveryImageOfHereaboutsFromOneVariableAndNeverBuildAPublishedImage() throws IOException {
+        String image = "${HEREABOUTS_IMAGE:-hereabouts}";
+        JsonNode services = services(BASE);
+
+        assertThat(services)
+                .filteredOn(service -> !service.at("/build/context").asText().equals("deploy/docker"))
+                .extracting(service -> service.path("image").asText())
+                .containsOnly(
+                        image, image + "-cli", "hereabouts-postgis", "apache/kafka:" + AppInfoParser.getVersion());
+        assertThat(services)
+                .filteredOn(service -> service.at("/build/context").asText().equals("."))
+                .extracting(service -> service.at("/build/args/PUBLISHED_IMAGE").asText())
+                .containsOnly("${HEREABOUTS_IMAGE:-}");
+        assertThat(Path.of("../../deploy/docker/Dockerfile")).content().contains("RUN [ -z \"$PUBLISHED_IMAGE\" ] ||");
+        assertThat(Path.of("../../.github/workflows/release.yml"))
+                .content()
+                .contains("build \"$VERSION-cli\" --build-arg GDAL=true", "\"$IMAGE:$VERSION-cli\"; do");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, SECURE, CLUSTER})
+    void shouldUseOnlyTheSubstitutionsOfComposeVersion1(String file) throws IOException {
+        assertThat(read(file).toString()).doesNotContainPattern("\\$\\{\\w+:?\\+|\\$\\{[^}]*\\$\\{");
+    }
+
+    /** Returns the services that a file defines, without those that it only changes. */
+    private static Map<String, JsonNode> servicesWithImage(String file) throws IOException {
+        return services(file)
+                .propertyStream()
+                .filter(service ->
+                        service.getValue().has("image") || service.getValue().has("build"))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static List<String> texts(JsonNode list) {
