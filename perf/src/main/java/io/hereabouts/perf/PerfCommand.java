@@ -6,7 +6,6 @@ import io.hereabouts.perf.e2e.E2eCommand;
 import io.hereabouts.perf.geofences.GeofenceIndexBenchmark;
 import io.hereabouts.perf.history.HistoryBenchmark;
 import io.hereabouts.perf.papers.PapersCommand;
-import io.hereabouts.perf.replay.ReplayBenchmark;
 import io.hereabouts.perf.route.RouteCommand;
 import picocli.CommandLine.Command;
 
@@ -25,7 +24,6 @@ import picocli.CommandLine.Command;
             RouteCommand.class,
             GeofenceIndexBenchmark.class,
             HistoryBenchmark.class,
-            ReplayBenchmark.class,
             PapersCommand.class,
             ChaosCommand.class
         },
