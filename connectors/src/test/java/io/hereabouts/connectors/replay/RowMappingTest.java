@@ -112,9 +112,8 @@ class RowMappingTest {
                 "file: {name: '[(?<a>]'}|file.name: '[(?<a>]' is not a regular expression",
             })
     void shouldNameTheKeyOfWhatItRefuses(String text, String problem) {
-        assertThat(refused(text).problems())
-                .map(Object::toString)
-                .anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
+        assertThat(refused(text).problems()).map(Object::toString).anySatisfy(line -> assertThat(line)
+                .startsWith("line 1: " + problem));
     }
 
     @ParameterizedTest
