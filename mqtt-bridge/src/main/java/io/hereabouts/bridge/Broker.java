@@ -173,7 +173,6 @@ public final class Broker {
                 metrics,
                 security,
                 devices,
-                devices.unrecognized(),
                 sessions,
                 publishing,
                 subscribing,

@@ -64,15 +64,8 @@ final class Authenticator {
     }
 
     /** Returns the current rate quota of an authenticated client's user, or null if that user has no limit. */
-    RateQuotas.@Nullable Quota rateQuotaOf(Client client) {
+    private RateQuotas.@Nullable Quota rateQuotaOf(Client client) {
         return quotas.of(client.user(), access.rateLimit(client.admission().orElseThrow()));
-    }
-
-    /** Gives a client its current ACL, even if its connection has closed and is no longer watched. */
-    void updateAcl(Client client) {
-        Admission admission = client.admission().orElseThrow();
-        client.currentAcl()
-                .updateAndGet(earlier -> access.reauthorize(admission).orElse(Acl.NONE));
     }
 
     /** Delays a user whose closed connections have exceeded its rate limit, or refuses it if the delay is too long. */
@@ -122,9 +115,10 @@ final class Authenticator {
                 refusals.countAndLog(client, "connection", "acl_changed", "the security file has changed");
                 connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "the client's ACL has changed, connect again");
             } else {
-                client.currentAcl().set(acl);
                 connection.limitRate(rateQuotaOf(client));
             }
+            // The messages that wait in the connection's queue are authorized when they are written.
+            client.currentAcl().set(acl == null ? Acl.NONE : acl);
         }
     }
 

@@ -5,9 +5,9 @@ import io.hereabouts.bridge.outbox.Acknowledgement;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The edge first calls {@link #admit}, and then {@link #accept}. It may call {@link #disconnect} in place of either.
  * Thread-safe. No method blocks, the calls of one thread take effect in order, and calls after the end of the
- * connection have no effect.
+ * connection have no effect unless a method says otherwise.
  */
 public interface ClientTransport {
 
@@ -30,7 +30,8 @@ public interface ClientTransport {
         void acknowledged(List<Acknowledgement> acknowledgements);
 
         /**
-         * Called at the end of the connection, but only if {@link #opened} was called.
+         * Called when the connection has closed and its last PUBLISH has been written or dropped, but only if
+         * {@link #opened} was called.
          *
          * @param normal whether the client has sent a DISCONNECT with reason code 0x00
          * @param expirySeconds the Session Expiry Interval, which a DISCONNECT may have changed
@@ -55,7 +56,10 @@ public interface ClientTransport {
     /** Allows packets that exceed {@code mqtt.max-packet} by this many bytes. Call it just before {@link #accept}. */
     void raisePacketLimit(int bytes);
 
-    /** Slows the client's PUBLISH packets down to this quota, in place of any earlier one. Null lifts the limit. */
+    /**
+     * Slows the client's messages down to this quota, in place of any earlier one, also after the connection has
+     * closed. Null lifts the limit.
+     */
     void limitRate(RateQuotas.@Nullable Quota quota);
 
     /**
@@ -78,14 +82,14 @@ public interface ClientTransport {
      */
     void send(List<Outbound> packets, @Nullable Runnable written);
 
-    /** Returns the connection's event loop, which runs tasks even after the end of the connection. */
-    Executor eventLoop();
-
-    /** Returns whether the client can still be answered. Must be called on the connection's event loop. */
-    boolean isOpen();
-
     /** Closes the connection with a DISCONNECT, or with a CONNACK if the client still waits for one. */
     void disconnect(ReasonCode code, String reason);
+
+    /**
+     * Shortens the time that the waiting messages of a closed connection have, which is {@code edge.publish-timeout} at
+     * first. Call it after {@link #disconnect}.
+     */
+    void dropLastMessagesAfter(Duration timeout);
 
     /** Ignores further PUBLISH packets, and disconnects the client when the earlier ones are acknowledged. */
     void drain();

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.session.ClientConnection;
 import io.hereabouts.bridge.session.SessionService;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,9 @@ final class Connection implements ClientConnection, ClientTransport.Listener {
 
     /** The tasks to run when the connection closes. Confined to the connection's event loop. */
     private final List<Runnable> onClose = new ArrayList<>(2);
+
+    /** Confined to the edge loop. */
+    private boolean isTakenOver;
 
     Connection(
             Client client,
@@ -119,9 +123,17 @@ final class Connection implements ClientConnection, ClientTransport.Listener {
     }
 
     @Override
-    public void takenOver(String tag, ReasonCode code, String reason) {
-        refusals.count(client, "connection", tag, code, reason);
-        transport.disconnect(code, reason);
+    public void takenOver(String reason) {
+        if (!isTakenOver) {
+            isTakenOver = true;
+            refusals.count(client, "connection", "taken_over", ReasonCode.SESSION_TAKEN_OVER, reason);
+            transport.disconnect(ReasonCode.SESSION_TAKEN_OVER, reason);
+        }
+    }
+
+    @Override
+    public void dropLastMessagesAfter(Duration timeout) {
+        transport.dropLastMessagesAfter(timeout);
     }
 
     @Override

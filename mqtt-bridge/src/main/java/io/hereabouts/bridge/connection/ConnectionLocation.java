@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ final class ConnectionLocation {
     private final EdgeLoop loop;
     private final InstantSource clock;
     private final Optional<Duration> maxAge;
-    private final SubscriptionService subscriptions;
+    private final Function<@Nullable LastLocation, CompletableFuture<Void>> moveSubscriptions;
     private final Client client;
 
     // The following fields are guarded by this object's monitor.
@@ -49,26 +50,28 @@ final class ConnectionLocation {
     /**
      * Sets the first location: the pinned location from the security file, or else the location in the CONNECT, or else
      * the last location of the session. Must be called on the edge loop.
+     *
+     * @param moveSubscriptions called on the edge loop; see {@link SubscriptionService#move}
      */
     ConnectionLocation(
             Client client,
             @Nullable ReportedLocation reported,
+            @Nullable LastLocation ofSession,
             Optional<Duration> maxAge,
-            SubscriptionService subscriptions,
-            EdgeLoop loop,
-            InstantSource clock) {
+            Function<@Nullable LastLocation, CompletableFuture<Void>> moveSubscriptions,
+            EdgeLoop loop) {
         Optional<Location> fixed = client.acl().flatMap(Acl::pinned);
         this.loop = loop;
-        this.clock = clock;
+        this.clock = loop.clock();
         this.maxAge = maxAge;
-        this.subscriptions = subscriptions;
+        this.moveSubscriptions = moveSubscriptions;
         this.client = client;
-        this.last = fixed.map(LastLocation::pinned).orElse(subscriptions.lastLocation(client.id()));
+        this.last = fixed.map(LastLocation::pinned).orElse(ofSession);
         if (reported != null) {
             last = LastLocation.after(last, reported, clock.millis());
         }
         if (last != null) {
-            var unused = subscriptions.move(client.id(), client.connection(), last.withGateway(false));
+            var unused = moveSubscriptions.apply(last.withGateway(false));
         }
     }
 
@@ -169,6 +172,6 @@ final class ConnectionLocation {
             next = last == null ? null : last.withGateway(isGateway);
             scheduled = null;
         }
-        return subscriptions.move(client.id(), client.connection(), next);
+        return moveSubscriptions.apply(next);
     }
 }

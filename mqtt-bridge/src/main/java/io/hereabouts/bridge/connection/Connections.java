@@ -3,7 +3,6 @@ package io.hereabouts.bridge.connection;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
-import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.outbox.Link;
 import io.hereabouts.bridge.packet.ConnectPacket;
@@ -73,7 +72,7 @@ public final class Connections implements AutoCloseable {
     /** The threads that parse wills and subscriptions. On an event loop, that work would delay other clients. */
     private final ExecutorService parsers;
 
-    /** The threads that read lists and large payloads. They are not the parsers, which a CONNECT waits for. */
+    /** The threads that read lists and large payloads, and encode areas. They are not the parsers, which a CONNECT waits for. */
     private final ExecutorService splitters;
 
     private final DerivedPublications derived;
@@ -90,7 +89,6 @@ public final class Connections implements AutoCloseable {
             EdgeMetrics metrics,
             Security security,
             Devices devices,
-            UnrecognizedMessages unrecognized,
             SessionService sessions,
             Publishing publishing,
             SubscriptionService subscriptions,
@@ -109,17 +107,16 @@ public final class Connections implements AutoCloseable {
         this.fieldEdges = fieldEdges;
         this.refusals = new Refusals(metrics, security.refusals());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
-        this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices, unrecognized);
+        this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices);
         this.subscribeRules = new SubscribeRules(config.descriptors(), config.names(), named, security, devices);
         this.parsers = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
         health.watchThread("the pool that parses subscriptions", parsers);
         this.splitters = splitterPool(config);
-        this.derived = new DerivedPublications(
-                splitters, authenticator, config.names(), devices.problems(), refusals, metrics);
+        this.derived = new DerivedPublications(config.names(), devices.problems(), refusals, metrics);
     }
 
-    /** The pool discards tasks after its shutdown, because backpressure may still give a list its turn then. */
+    /** The pool discards tasks after its shutdown, because the lookup of an area may still end then. */
     private static ExecutorService splitterPool(EdgeConfig config) {
         int threads = Runtime.getRuntime().availableProcessors();
         return new ThreadPoolExecutor(
@@ -322,28 +319,27 @@ public final class Connections implements AutoCloseable {
             ReceivedPublishes received) {
 
         var location = new ConnectionLocation(
-                client, reported, config.edgeSettings().locationMaxAge(), subscriptions, loop, clock);
+                client,
+                reported,
+                subscriptions.lastLocation(client.id()),
+                config.edgeSettings().locationMaxAge(),
+                to -> subscriptions.move(client.id(), client.connection(), to),
+                loop);
         if (will != null) {
             location.recordEntity(will.key());
         }
         var quota = new PublishQuota(openQuota(client), config.names());
-        var readAhead = new RuleReadAhead(
-                message -> reader.matchRule(client, message),
-                new PublishQuota(openQuota(client), config.names()),
-                splitters);
-        var publisher = publishing.backpressure().open(client.chargedUser());
         PublishIntake publishes = new PublishHandler(
                 client,
                 transport,
-                publisher,
                 reader,
-                readAhead,
                 publishing,
                 received,
                 location,
                 quota,
                 derived,
-                subscriptions.areas(),
+                geofence -> subscriptions.areas().of(geofence, client.id(), client.chargedUser()),
+                splitters,
                 refusals);
         if (client.isFieldEdge()) {
             publishes = new UplinkIntake(
@@ -353,7 +349,7 @@ public final class Connections implements AutoCloseable {
         transport.accept(
                 sessionPresent,
                 config.maxExpirySeconds(),
-                publisher,
+                publishing.backpressure().open(client.chargedUser()),
                 publishes,
                 new SubscribeHandler(
                         client,

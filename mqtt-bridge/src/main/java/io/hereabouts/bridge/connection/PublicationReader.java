@@ -85,8 +85,7 @@ final class PublicationReader {
             EdgeMetrics metrics,
             Security security,
             Publishing publishing,
-            Devices devices,
-            UnrecognizedMessages unrecognized) {
+            Devices devices) {
         this.edge = config.edge();
         this.names = config.names();
         this.reserved = names.reserved();
@@ -95,7 +94,7 @@ final class PublicationReader {
         this.security = security;
         this.publishing = publishing;
         this.devices = devices;
-        this.unrecognized = unrecognized;
+        this.unrecognized = devices.unrecognized();
     }
 
     UserPropertyNames names() {
@@ -164,7 +163,8 @@ final class PublicationReader {
         }
     }
 
-    private static boolean hasGrantOn(Client client, String topic) {
+    /** Returns whether the client may publish any message with this topic name, whatever it is about. */
+    static boolean hasGrantOn(Client client, String topic) {
         return client.acl().map(acl -> acl.hasPublishGrantOn(topic)).orElse(true);
     }
 

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.connection;
 
-import io.hereabouts.bridge.connection.DerivedPublications.Progress;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.hereabouts.bridge.connection.PublicationReader.Authorized;
 import io.hereabouts.bridge.delivery.MessageFences;
 import io.hereabouts.bridge.packet.ApplicationMessage;
-import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.publish.RefusedException;
@@ -18,18 +18,24 @@ import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the PUBLISH packets of one connection, and writes them to Kafka. Called on the connection's event loop. While
- * {@link DerivedPublications} works on a message, it uses this object from its own threads, and later messages wait.
- * They also wait while the area of an {@code ENTITY} geofence is looked up.
+ * Converts the PUBLISH packets of one connection into records, and writes these records to Kafka.
+ *
+ * <p>{@link #prepare} does the work that can be slow, and waits for nothing else. A record is authorized when it is
+ * written, because a grant can change while the record waits. The connection's queue prepares one PUBLISH at a time, so
+ * the pool and the event loop never use this object at once.
  */
 final class PublishHandler implements PublishIntake {
 
@@ -41,118 +47,147 @@ final class PublishHandler implements PublishIntake {
      */
     private static final String BRIDGE_STATE = "$SYS/broker/connection/";
 
-    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<Void> DONE = completedFuture(null);
+
+    /** The size of the largest payload that a rule reads on an event loop. Reading 2 MB can take 0.4 s. */
+    private static final int MAX_INLINE_BYTES = 16 << 10;
+
+    private record Packet(int id, ApplicationMessage message, int bytes) {}
+
+    /** Writes the record of a message that is no duplicate. */
+    private interface FirstWrite {
+        CompletableFuture<Void> run() throws RefusedException;
+    }
 
     private final Client client;
+    private final ClientTransport transport;
     private final PublicationReader reader;
-    private final RuleReadAhead readAhead;
     private final Publishing publishing;
     private final ReceivedPublishes received;
     private final ConnectionLocation location;
     private final PublishQuota quota;
-    private final Refusals refusals;
-    private final ClientTransport transport;
-    private final Backpressure.Publisher publisher;
-
-    /** The handle for what the edge adds to a message: derived publications and the areas of entities. */
-    private final Backpressure.Publisher additions;
-
     private final DerivedPublications derived;
-    private final EntityAreas areas;
+    private final Function<Geofence.OfEntity, CompletableFuture<Polygons>> areas;
+    private final Executor pool;
+    private final Refusals refusals;
 
-    /** Completes when all messages so far, and the publications derived from them, have been passed to the producer. */
-    private CompletableFuture<Void> sent = DONE;
-
-    /** The permit of the last replayed publication, for which the next PUBLISH must wait. */
-    private CompletableFuture<Void> replayPermit = DONE;
-
-    /** Whether a lookup has timed out since the connection closed. More would let the next connection overtake it. */
-    private boolean skipsLookups;
-
+    /**
+     * @param areas looks up the area of an entity, as {@link EntityAreas#of} does
+     * @param pool runs the work that would delay the other clients of an event loop
+     */
     PublishHandler(
             Client client,
             ClientTransport transport,
-            Backpressure.Publisher publisher,
             PublicationReader reader,
-            RuleReadAhead readAhead,
             Publishing publishing,
             ReceivedPublishes received,
             ConnectionLocation location,
             PublishQuota quota,
             DerivedPublications derived,
-            EntityAreas areas,
+            Function<Geofence.OfEntity, CompletableFuture<Polygons>> areas,
+            Executor pool,
             Refusals refusals) {
         this.client = client;
         this.transport = transport;
-        this.publisher = publisher;
-        this.additions = publishing.backpressure().open(client.chargedUser());
         this.reader = reader;
-        this.readAhead = readAhead;
         this.publishing = publishing;
         this.received = received;
         this.location = location;
         this.quota = quota;
         this.derived = derived;
         this.areas = areas;
+        this.pool = pool;
         this.refusals = refusals;
     }
 
     @Override
-    public CompletableFuture<Void> prepare(ApplicationMessage message) {
-        return readAhead.start(message);
-    }
-
-    @Override
-    public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
-        PublishRule.Match rule = readAhead.takeRule(message);
-        if (sent.isDone()) {
-            Progress progress = process(packetId, message, rule);
-            sent = progress.sent();
-            CompletableFuture<Void> ready = sent.isDone() ? replayPermit : sent.thenCompose(done -> replayPermit);
-            if (!ready.isDone()) {
-                publisher.pauseUntil(ready);
-            }
-            return progress.stored();
+    public CompletableFuture<List<PreparedRecord>> prepare(int packetId, ApplicationMessage message, int packetBytes) {
+        var packet = new Packet(packetId, message, packetBytes);
+        if (message.topic().startsWith(BRIDGE_STATE)) {
+            return completedFuture(List.of(new PreparedRecord(packetBytes, /* isReplayed= */ false, () -> DONE)));
         }
-        // Only the last packets of a closed connection ignore the pause. Their session may be gone when their turn
-        // comes, so a packet id of QoS 2 can no longer be recorded. The client has no acknowledgement, and resends.
-        if (message.qos() == 2) {
-            return closed();
+        if (message.topic().equals(ConnectionLocation.TOPIC)) {
+            return completedFuture(unpublished(packet, () -> reportLocation(message)));
         }
-        CompletableFuture<Progress> later = sent.thenApply(done -> process(packetId, message, rule));
-        sent = later.thenCompose(Progress::sent);
-        return later.thenCompose(Progress::stored);
-    }
-
-    @Override
-    public CompletableFuture<Void> sent() {
-        return sent;
-    }
-
-    private Progress process(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule) {
         try {
-            if (message.topic().startsWith(BRIDGE_STATE)) {
-                return new Progress(DONE, DONE);
+            PublishRule.Match rule = reader.matchRule(client, message);
+            Optional<Geofence.OfEntity> entity =
+                    message.properties().first(reader.names().geofence()).flatMap(MessageFences::entityIn);
+            boolean needsArea = entity.isPresent() && (rule == null || !rule.derives());
+            if (needsArea && PublicationReader.hasGrantOn(client, message.topic())) {
+                reader.checkMayAddress(client, entity.get());
+                return areas.apply(entity.get())
+                        .handleAsync(
+                                (area, failure) ->
+                                        failure == null ? records(packet, rule, area) : refused(packet, failure),
+                                pool);
             }
-            Optional<CompletableFuture<Void>> earlier = earlierWrite(packetId, message);
-            if (message.topic().equals(ConnectionLocation.TOPIC)) {
-                return new Progress(DONE, earlier.isPresent() ? earlier.get() : reportLocation(message));
+            if (rule != null && (rule.splits() || message.payload().remaining() > MAX_INLINE_BYTES)) {
+                return CompletableFuture.supplyAsync(() -> records(packet, rule, /* area= */ null), pool);
             }
-            Progress own = earlier.isPresent() ? new Progress(DONE, earlier.get()) : publish(packetId, message, rule);
-            // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
-            return rule == null || !rule.derives()
-                    ? own
-                    : derived.publish(
-                                    client,
-                                    transport,
-                                    message,
-                                    rule,
-                                    quota,
-                                    additions,
-                                    (one, read) -> publishDerived(one, read, rule))
-                            .after(own.stored());
+            return completedFuture(records(packet, rule, /* area= */ null));
         } catch (RefusedException | RuntimeException | LinkageError e) {
-            return new Progress(DONE, refuse(packetId, message.qos(), toRefusal(e)));
+            return completedFuture(refused(packet, e));
+        }
+    }
+
+    /** Returns the records of a message, or one record that refuses it. Runs on any thread. */
+    private List<PreparedRecord> records(Packet packet, PublishRule.@Nullable Match rule, @Nullable Polygons area) {
+        try {
+            return read(packet, rule, area == null ? null : quota.encodeArea(area));
+        } catch (RefusedException | RuntimeException | LinkageError e) {
+            return refused(packet, e);
+        }
+    }
+
+    private List<PreparedRecord> read(Packet packet, PublishRule.@Nullable Match rule, @Nullable String encodedArea)
+            throws RefusedException {
+        ApplicationMessage message = packet.message();
+        if (rule != null && !rule.derives()) {
+            // The match keeps what it has read.
+            var unused = quota.applyRule(message, rule::metadata);
+        }
+        // A client without a grant must not use up the replay permits of others.
+        boolean isReplayed = Placement.isReplayed(message.properties(), reader.names())
+                && PublicationReader.hasGrantOn(client, message.topic());
+        // With an area, the record can be a thousand times as large as the PUBLISH.
+        var own = new PreparedRecord(
+                packet.bytes() + (encodedArea == null ? 0 : encodedArea.length()),
+                isReplayed,
+                () -> writeOnce(packet, () -> publish(packet, rule, encodedArea)));
+        if (rule == null || !rule.derives()) {
+            return List.of(own);
+        }
+        // A duplicate of QoS 2 is derived again, because the first attempt may have ended before it was complete.
+        List<PreparedRecord> records = new ArrayList<>(List.of(own));
+        records.addAll(derived.prepare(
+                client, transport, message, rule, quota, isReplayed, (one, read) -> publishDerived(one, read, rule)));
+        return records;
+    }
+
+    private List<PreparedRecord> refused(Packet packet, Throwable failure) {
+        RefusedException refusal = toRefusal(failure);
+        return unpublished(packet, () -> {
+            throw refusal;
+        });
+    }
+
+    private List<PreparedRecord> unpublished(Packet packet, FirstWrite effect) {
+        return List.of(new PreparedRecord(packet.bytes(), /* isReplayed= */ false, () -> writeOnce(packet, effect)));
+    }
+
+    /** Runs the write, unless the PUBLISH is a duplicate of QoS 2. The result is then that of the original's write. */
+    private CompletableFuture<Void> writeOnce(Packet packet, FirstWrite write) {
+        ApplicationMessage message = packet.message();
+        try {
+            if (message.qos() < 2) {
+                return write.run();
+            }
+            received.forgetIfReused(packet.id(), message.checksum());
+            Optional<CompletableFuture<Void>> original = received.duplicate(packet.id());
+            return original.isPresent() ? original.get() : write.run();
+        } catch (RefusedException | RuntimeException | LinkageError e) {
+            return refuse(message.qos(), toRefusal(e));
         }
     }
 
@@ -165,88 +200,13 @@ final class PublishHandler implements PublishIntake {
         return new RefusedException(Reason.BUG, "internal error");
     }
 
-    /** Returns the write of the original PUBLISH if this one is a duplicate of QoS 2. */
-    private Optional<CompletableFuture<Void>> earlierWrite(int packetId, ApplicationMessage message) {
-        if (message.qos() < 2) {
-            return Optional.empty();
-        }
-        received.forgetIfReused(packetId, message.checksum());
-        return received.duplicate(packetId);
-    }
-
-    private Progress publish(int packetId, ApplicationMessage message, PublishRule.@Nullable Match rule)
+    private CompletableFuture<Void> publish(Packet packet, PublishRule.@Nullable Match rule, @Nullable String area)
             throws RefusedException {
-        Authorized authorized = rule == null || rule.derives()
-                ? reader.applyRuleAndAuthorize(client, message, rule)
-                : quota.applyRule(message, () -> reader.applyRuleAndAuthorize(client, message, rule));
-        boolean locatesClient = rule != null && rule.locatesClient();
-        Write write = publication -> {
+        Authorized authorized = reader.applyRuleAndAuthorize(client, packet.message(), rule);
+        return place(authorized, rule != null && rule.locatesClient(), area, publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
-            return write(packetId, message, authorized.key(), publication);
-        };
-        Optional<Geofence.OfEntity> entity =
-                message.properties().first(reader.names().geofence()).flatMap(MessageFences::entityIn);
-        return entity.isEmpty() || (rule != null && rule.derives())
-                ? new Progress(DONE, place(authorized, locatesClient, /* area= */ null, write))
-                : publishTo(entity.get(), packetId, authorized, locatesClient, write);
-    }
-
-    /** Looks up the area of an entity, and then writes the message with that area, on the connection's event loop. */
-    private Progress publishTo(
-            Geofence.OfEntity geofence, int packetId, Authorized authorized, boolean locatesClient, Write write)
-            throws RefusedException {
-        reader.checkMayAddress(client, geofence);
-        if (skipsLookups) {
-            throw new RefusedException(Reason.NOT_ACTIVE, "geofence: no resolver has answered in time");
-        }
-        int qos = authorized.message().qos();
-        CompletableFuture<Progress> later = areas.of(geofence, client.id(), client.chargedUser())
-                .thenComposeAsync(area -> encodeAndAwaitTurn(area, authorized.message()), transport.eventLoop())
-                .handleAsync(
-                        (area, failure) -> {
-                            RefusedException refusal = failure == null ? null : toRefusal(failure);
-                            skipsLookups =
-                                    !transport.isOpen() && refusal != null && refusal.reason() == Reason.NOT_ACTIVE;
-                            try {
-                                if (qos == 2 && !transport.isOpen()) {
-                                    return new Progress(DONE, closed());
-                                }
-                                return new Progress(
-                                        DONE,
-                                        refusal == null
-                                                ? place(authorized, locatesClient, area, write)
-                                                : refuse(packetId, qos, refusal));
-                            } catch (RefusedException | RuntimeException e) {
-                                return new Progress(DONE, refuse(packetId, qos, toRefusal(e)));
-                            } finally {
-                                additions.release();
-                            }
-                        },
-                        transport.eventLoop());
-        return new Progress(later.thenCompose(Progress::sent), later.thenCompose(Progress::stored));
-    }
-
-    /** Applies backpressure to the size of the record, which can be a thousand times that of the PUBLISH. */
-    private CompletableFuture<String> encodeAndAwaitTurn(Polygons area, ApplicationMessage message) {
-        String text;
-        try {
-            text = quota.encodeArea(area);
-        } catch (RefusedException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        derived.chargeRate(client, text.length());
-        long bytes = (long) text.length() + message.payload().remaining();
-        CompletableFuture<String> ready = new CompletableFuture<>();
-        if (additions.tryAcquire(bytes)) {
-            ready.complete(text);
-        } else {
-            additions.awaitTurn(bytes, () -> ready.complete(text));
-        }
-        return ready;
-    }
-
-    private static CompletableFuture<Void> closed() {
-        return CompletableFuture.failedFuture(new CancellationException("the connection has closed"));
+            return write(packet.id(), packet.message(), authorized.key(), publication);
+        });
     }
 
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
@@ -274,9 +234,7 @@ final class PublishHandler implements PublishIntake {
      */
     private CompletableFuture<Void> place(
             Authorized authorized, boolean locatesClient, @Nullable String area, Write write) throws RefusedException {
-        if (authorized.isReplayed()) {
-            replayPermit = publishing.replayPermit();
-        } else {
+        if (!authorized.isReplayed()) {
             location.recordEntity(authorized.key());
         }
         publishing.checkAvailable(authorized.message().qos());
@@ -334,7 +292,7 @@ final class PublishHandler implements PublishIntake {
 
     private CompletableFuture<Void> reportLocation(ApplicationMessage message) throws RefusedException {
         if (Placement.isReplayed(message.properties(), reader.names())) {
-            return CompletableFuture.completedFuture(null);
+            return DONE;
         }
         String report = message.payload().hasRemaining()
                 ? StandardCharsets.UTF_8.decode(message.payload().duplicate()).toString()
@@ -347,21 +305,22 @@ final class PublishHandler implements PublishIntake {
                 });
     }
 
-    private CompletableFuture<Void> refuse(int packetId, int qos, RefusedException refusal) {
+    private CompletableFuture<Void> refuse(int qos, RefusedException refusal) {
         refusals.countPublish(client, qos, refusal);
         if (qos == 0 && refusal.reason() == Reason.TOO_COSTLY) {
             transport.disconnect(refusal.reason().code(), refusal.getMessage());
         }
-        CompletableFuture<Void> refused = CompletableFuture.failedFuture(refusal);
-        // After a PUBREC with an error, the client may reuse the packet id. The session may have stored that id before
-        // a restart or a move, so the id is released before the PUBREC is sent. MQTT 3 has no such PUBREC: the client
-        // is disconnected or sends a PUBREL.
-        return qos == 2 && !client.protocol().isMqtt3() ? released(packetId).thenCompose(done -> refused) : refused;
+        return CompletableFuture.failedFuture(refusal);
     }
 
     @Override
-    public void dropped() {
-        refusals.countDroppedAtClose();
+    public CompletableFuture<Void> replayPermit() {
+        return publishing.replayPermit();
+    }
+
+    @Override
+    public void dropped(int records) {
+        refusals.countDroppedAtClose(records);
     }
 
     @Override

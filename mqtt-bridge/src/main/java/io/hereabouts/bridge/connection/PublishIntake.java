@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.packet.ApplicationMessage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,34 +11,25 @@ import java.util.concurrent.CompletableFuture;
 public interface PublishIntake {
 
     /**
-     * Starts the slow part of the work on the next PUBLISH on another thread, unless it has already begun. The caller
-     * should wait for the result before it calls {@link #received}, which otherwise does that work itself.
-     */
-    default CompletableFuture<Void> prepare(ApplicationMessage message) {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    /**
-     * Processes a PUBLISH.
+     * Converts a PUBLISH into its records: first the message itself, and then the publications that a rule derives from
+     * it. The caller must write or abandon these records before it prepares the next PUBLISH.
      *
      * @param packetId ignored at QoS 0
-     * @return a future that completes when the PUBLISH may be acknowledged. If it fails with a
-     *     {@link RefusedException}, the client gets that error. After any other failure the client must be
-     *     disconnected, so that it sends the message again.
+     * @param packetBytes the size of the packet for the rate limit
+     * @return at least one record. The future never fails. It is complete at once, unless a list or a large payload is
+     *     read on a pool of threads, or the area of an entity is looked up.
      */
-    CompletableFuture<Void> received(int packetId, ApplicationMessage message);
+    CompletableFuture<List<PreparedRecord>> prepare(int packetId, ApplicationMessage message, int packetBytes);
 
     /**
-     * Returns a future that completes when the messages so far have been passed to the producer. That takes time only
-     * if a rule derives publications from one of them, or its geofence is an entity. The future never fails.
+     * Asks for the permit to write one replayed record, which takes longer while routers or trackers lag. The future
+     * never fails. Cancel it to stop waiting.
      */
-    default CompletableFuture<Void> sent() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<Void> replayPermit();
 
-    /** Counts a PUBLISH of QoS 0 that is not passed to {@link #received}, because the connection is closing. */
-    void dropped();
+    /** Counts records of QoS 0 that are never written, because their connection has closed or is closing. */
+    void dropped(int records);
 
-    /** Processes a PUBREL. The result completes when the PUBCOMP may be sent. */
+    /** Frees the packet id of a PUBLISH of QoS 2. The result completes when the client may use that id again. */
     CompletableFuture<Void> released(int packetId);
 }

@@ -50,8 +50,8 @@ final class Refusals {
         }
     }
 
-    /** Counts a PUBLISH of QoS 0 that was not processed, because its connection is closing. */
-    void countDroppedAtClose() {
-        metrics.dropped(DropReason.CONNECTION_CLOSED, 0);
+    /** Counts records of QoS 0 that were not written, because their connection has closed or is closing. */
+    void countDroppedAtClose(int records) {
+        metrics.dropped(DropReason.CONNECTION_CLOSED, 0, records);
     }
 }

@@ -136,10 +136,16 @@ final class UplinkIntake implements PublishIntake {
     }
 
     @Override
-    public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
+    public CompletableFuture<List<PreparedRecord>> prepare(int packetId, ApplicationMessage message, int packetBytes) {
         if (!message.topic().equals(UplinkProtocol.TOPIC)) {
-            return others.received(packetId, message);
+            return others.prepare(packetId, message, packetBytes);
         }
+        // An upload needs no replay permit, because the field edge has accepted it long ago.
+        return CompletableFuture.completedFuture(
+                List.of(new PreparedRecord(packetBytes, /* isReplayed= */ false, () -> write(message))));
+    }
+
+    private CompletableFuture<Void> write(ApplicationMessage message) {
         if (publishing.isKafkaDown()) {
             return CompletableFuture.failedFuture(new TimeoutException("Kafka does not answer"));
         }
@@ -209,13 +215,13 @@ final class UplinkIntake implements PublishIntake {
     }
 
     @Override
-    public CompletableFuture<Void> sent() {
-        return others.sent();
+    public CompletableFuture<Void> replayPermit() {
+        return others.replayPermit();
     }
 
     @Override
-    public void dropped() {
-        others.dropped();
+    public void dropped(int records) {
+        others.dropped(records);
     }
 
     @Override

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -49,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Reading pauses from the CONNECT until the CONNACK, so no later packet is decoded before the client is accepted.
- * The connection ends as soon as either side has decided so, even if its socket stays open a little longer. All state
- * is confined to the connection's event loop.
+ * The connection ends as soon as either side has decided so, even if its socket stays open a little longer. The edge
+ * learns of the end only when the {@link RequestQueue} is empty. All state is confined to the connection's event loop.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements ClientTransport {
 
@@ -85,7 +84,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     /** The parts that process the packets of an accepted client. */
     private record Accepted(
-            KeepAlive keepAlive, RequestOrder requests, IncomingPublishes incoming, OutgoingPublishes outgoing) {}
+            KeepAlive keepAlive, RequestQueue requests, IncomingPublishes incoming, OutgoingPublishes outgoing) {}
 
     private final Channel channel;
     private final PacketFramer framer;
@@ -102,6 +101,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     private State state = State.AWAITING_CONNECT;
     private PacketReader.ClaimedNames names = new PacketReader.ClaimedNames("", "");
     private boolean isReported;
+    private boolean exceedsMemory;
     private @Nullable Terms terms;
     private @Nullable Listener listener;
     private @Nullable Accepted accepted;
@@ -123,7 +123,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         this.memory = memory;
         memory.include(framer);
         this.writer = new ConnectionWriter(channel);
-        this.rate = new PublishRate(channel.eventLoop());
+        this.rate = new PublishRate();
         this.clients = clients;
         this.publishTimeout = publishTimeout;
         this.clock = clock;
@@ -291,7 +291,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     @Override
     public void limitRate(RateQuotas.@Nullable Quota quota) {
-        writer.executeIfOpen(() -> rate.limitTo(quota));
+        writer.execute(() -> rate.limitTo(quota));
     }
 
     @Override
@@ -309,13 +309,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
                     loop, writer, publishes, agreed.protocol().isMqtt3(), publishTimeout, this::publishFailed);
             var outgoing = new OutgoingPublishes(
                     loop, writer, Objects.requireNonNull(listener)::acknowledged, agreed.receiveMaximum(), clock);
-            var requests = new RequestOrder(
+            var requests = new RequestQueue(
                     framer,
                     writer,
                     keepAlive,
                     rate,
                     publisher,
                     incoming,
+                    publishes,
                     subscriptions,
                     this::checkMemory,
                     this::clientLeft);
@@ -342,13 +343,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     }
 
     private void checkMemory() {
-        if (!memory.tryHold(Objects.requireNonNull(accepted).requests().bytes())) {
+        if (!exceedsMemory
+                && !memory.tryHold(Objects.requireNonNull(accepted).requests().bytes())) {
+            exceedsMemory = true;
             // This is a task of its own, because a packet may be in progress.
-            writer.executeIfOpen(() -> {
-                refuse(
-                        "packet_memory",
-                        ReasonCode.QUOTA_EXCEEDED,
-                        "too many large packets are being received, try again later");
+            writer.execute(() -> {
+                dropQueue();
+                if (writer.isOpen()) {
+                    refuse(
+                            "packet_memory",
+                            ReasonCode.QUOTA_EXCEEDED,
+                            "too many large packets are being received, try again later");
+                }
             });
         }
     }
@@ -373,13 +379,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     }
 
     @Override
-    public Executor eventLoop() {
-        return channel.eventLoop();
-    }
-
-    @Override
-    public boolean isOpen() {
-        return writer.isOpen();
+    public void dropLastMessagesAfter(Duration timeout) {
+        writer.execute(() -> dropQueueAfter(timeout));
     }
 
     @Override
@@ -432,27 +433,26 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             writer.close();
         } else {
             LOG.error("Failed to serve the connection from {}", address(), cause);
+            dropQueue();
             refuse("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        memory.release();
-        if (state == State.ACCEPTED) {
-            Accepted parts = Objects.requireNonNull(accepted);
-            parts.requests().publishHeld();
-            if (disconnect == null && parts.keepAlive().wasPausedRecently()) {
-                LOG.warn(
-                        "The connection of client {} was lost under backpressure;"
-                                + " its unread messages of QoS 0 are lost",
-                        Objects.requireNonNull(terms).client());
-            }
+        if (state == State.ACCEPTED
+                && disconnect == null
+                && Objects.requireNonNull(accepted).keepAlive().wasPausedRecently()) {
+            LOG.warn(
+                    "The connection of client {} was lost under backpressure; its unread messages of QoS 0 are lost",
+                    Objects.requireNonNull(terms).client());
         }
         end();
+        // The queue stays charged to its user for as long as it outlives the socket.
+        var unused = ended.thenRun(memory::release);
     }
 
-    /** Tells the edge that the connection has ended, and lets the next connection of the client id proceed. */
+    /** Stops reading and writing. The queue goes on, and the will and the next connection wait for it. */
     private void end() {
         if (state == State.ENDED) {
             return;
@@ -461,27 +461,40 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         SocketLimit.protect(channel, false);
         connectTimeout.cancel(false);
         framer.stop();
+        if (accepted == null) {
+            reportEnd();
+            return;
+        }
+        accepted.keepAlive().cancel();
+        accepted.outgoing().report();
         try {
-            if (accepted != null) {
-                if (disconnect != null) {
-                    // The client has left, and will not send these messages again.
-                    accepted.requests().publishHeld();
-                }
-                accepted.requests().close();
-                accepted.incoming().cancelTimeout();
-                accepted.outgoing().report();
-                accepted.keepAlive().cancel();
-            }
+            accepted.requests().close(this::reportEnd);
         } finally {
-            if (accepted == null) {
-                reportEnd();
-            } else {
-                // Neither the will nor the client's next connection may overtake the last messages.
-                accepted.incoming().afterSending(this::reportEnd);
-            }
+            dropQueueAfter(publishTimeout);
         }
     }
 
+    private void dropQueue() {
+        if (accepted != null) {
+            accepted.requests().dropAll();
+        }
+    }
+
+    private void dropQueueAfter(Duration timeout) {
+        if (accepted != null) {
+            accepted.requests().dropAfter(timeout, () -> queueTimedOut(timeout));
+        }
+    }
+
+    private void queueTimedOut(Duration timeout) {
+        // An earlier reason for closing the connection must not hide this loss.
+        isReported = false;
+        report(
+                "queue_timeout",
+                "the last messages of the closed connection were not written within " + timeout.toMillis() + " ms");
+    }
+
+    /** Tells the edge that the connection has ended, and lets the next connection of the client id proceed. */
     private void reportEnd() {
         try {
             if (listener != null) {

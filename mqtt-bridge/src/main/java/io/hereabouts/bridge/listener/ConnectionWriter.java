@@ -38,12 +38,17 @@ import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes packets to one client, in the client's version of MQTT. An explanation is left out if the client has declined
@@ -51,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  * DISCONNECT or a refusal. Packets stay in a buffer until {@link #flush}. Confined to the connection's event loop.
  */
 final class ConnectionWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionWriter.class);
 
     /** How long a DISCONNECT or a refusal may wait for a client that does not read. */
     private static final long CLOSE_SECONDS = 2;
@@ -109,19 +116,44 @@ final class ConnectionWriter {
 
     /** Runs the task on the connection's event loop, if the connection is still open then. Thread-safe. */
     void executeIfOpen(Runnable task) {
+        execute(() -> {
+            if (isOpen()) {
+                task.run();
+            }
+        });
+    }
+
+    /** Runs the task on the connection's event loop, even after the end of the connection. Thread-safe. */
+    void execute(Runnable task) {
         try {
-            channel.eventLoop().execute(() -> {
-                try {
-                    if (isOpen()) {
-                        task.run();
-                    }
-                } catch (RuntimeException e) {
-                    channel.pipeline().fireExceptionCaught(e);
-                }
-            });
+            channel.eventLoop().execute(() -> run(task));
         } catch (RejectedExecutionException e) {
             // The task can be skipped, because the event loop has stopped, and has closed the connection.
         }
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            if (isOpen()) {
+                channel.pipeline().fireExceptionCaught(e);
+            } else {
+                LOG.error("Failed to finish the work of a closed connection", e);
+            }
+        }
+    }
+
+    /** Runs the task on the connection's event loop after a delay, even after the end of the connection. */
+    ScheduledFuture<?> schedule(Duration delay, Runnable task) {
+        return channel.eventLoop().schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns a future that completes after the delay, but not before the event loop has read from its sockets. */
+    CompletableFuture<Void> after(Duration delay) {
+        var elapsed = new CompletableFuture<Void>();
+        var unused = schedule(delay, () -> elapsed.complete(null));
+        return elapsed;
     }
 
     /** Returns whether so many answers wait for the client that no further requests should be read. */
@@ -228,14 +260,14 @@ final class ConnectionWriter {
             isClosing = true;
             Future<?> timeout = channel.eventLoop().schedule(this::close, CLOSE_SECONDS, TimeUnit.SECONDS);
             channel.closeFuture().addListener(closed -> timeout.cancel(false));
-            channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE);
+            channel.writeAndFlush(packet).addListener(written -> close());
         }
     }
 
     /** Closes the connection without a last packet. */
     void close() {
         isClosing = true;
-        var unused = channel.close();
+        var unused = channel.pipeline().close();
     }
 
     void pingResponse() {

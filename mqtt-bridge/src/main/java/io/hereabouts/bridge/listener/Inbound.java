@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A valid packet from a client. It refers to none of Netty's buffers, so it can be kept or dropped freely. */
 sealed interface Inbound {
 
-    /** A packet that must take effect after the client's earlier requests; see {@link RequestOrder}. */
+    /** A packet that must take effect after the client's earlier requests; see {@link RequestQueue}. */
     sealed interface Request extends Inbound {
 
         /** Returns the estimated memory of the packet. */
@@ -60,7 +60,7 @@ sealed interface Inbound {
          */
         @Override
         public long bytes() {
-            return RequestOrder.MAX_HELD_BYTES;
+            return RequestQueue.MAX_WAITING_BYTES;
         }
     }
 }

@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the PUBLISH and PUBREL packets of a connection to the edge, and acknowledges the PUBLISH packets in the order
- * of their arrival (MQTT 5.0 §4.6). Enforces the edge's Receive Maximum (§4.9).
+ * Acknowledges the PUBLISH packets of a connection in the order of their arrival (MQTT 5.0 §4.6), answers its PUBREL
+ * packets, and holds the client to the edge's Receive Maximum (§4.9).
  *
  * <p>If Kafka fails to store a message, the client is disconnected. The client then sends that message and the later
  * ones again, which keeps their order. Confined to the connection's event loop.
@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class IncomingPublishes {
 
     private static final int PACKET_IDS = 65_535;
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** A received PUBLISH whose PUBACK or PUBREC has not been sent yet. */
-    private record Unanswered(int packetId, int qos, long receivedAtNanos, CompletableFuture<Void> stored) {}
+    /** A written PUBLISH whose PUBACK or PUBREC has not been sent yet. */
+    private record Unanswered(int packetId, int qos, long writtenAtNanos, CompletableFuture<Void> stored) {}
 
     private final EventExecutor loop;
     private final ConnectionWriter writer;
@@ -48,6 +49,13 @@ final class IncomingPublishes {
 
     private @Nullable Runnable whenDrained;
     private boolean ignoresPublishes;
+
+    /** Whether a PUBLISH is being written, which is not in {@link #unanswered} yet. */
+    private boolean isWriting;
+
+    /** Completes at the next answer, or at the end of the connection. */
+    private CompletableFuture<Void> nextAnswer = DONE;
+
     private @Nullable Future<?> timer;
     private int pendingReleases;
 
@@ -71,59 +79,44 @@ final class IncomingPublishes {
     void drain(Runnable task) {
         ignoresPublishes = true;
         whenDrained = task;
-        if (unanswered.isEmpty()) {
+        if (unanswered.isEmpty() && !isWriting) {
             task.run();
         }
     }
 
-    /** Returns whether the next PUBLISH must wait until its payload has been read. If so, {@code retry} runs then. */
-    boolean delays(Inbound.Publish publish, Runnable retry) {
-        CompletableFuture<Void> prepared = intake.prepare(publish.message());
-        if (prepared.isDone()) {
-            return false;
-        }
-        var unused = prepared.whenComplete((done, failure) -> writer.executeIfOpen(retry));
-        return true;
+    /** Returns whether no further PUBLISH may be written, because the connection is being closed. */
+    boolean ignoresPublishes() {
+        return ignoresPublishes;
     }
 
-    void receive(Inbound.Publish publish) {
-        if (ignoresPublishes) {
-            drop(publish);
-            return;
-        }
-        int qos = publish.message().qos();
-        if (qos > 0 && exceedsReceiveMaximum(publish.packetId())) {
-            ignoresPublishes = true;
-            disconnect.accept(
-                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
-                    "the client has more than " + EdgeConfig.RECEIVE_MAXIMUM + " unacknowledged messages");
-            return;
-        }
-        CompletableFuture<Void> stored = intake.received(publish.packetId(), publish.message());
-        if (qos == 0) {
-            return;
-        }
-        // After a failure that ends the connection, the client will send this message again. Later messages are
-        // ignored, so that they cannot overtake it.
-        ignoresPublishes |= stored.isCompletedExceptionally() && !canAcknowledge(failureOf(stored));
-        unanswered.add(new Unanswered(publish.packetId(), qos, loop.ticker().nanoTime(), stored));
-        if (unanswered.size() == 1) {
-            answer();
-        }
+    void ignoreFurtherPublishes() {
+        ignoresPublishes = true;
     }
 
     /**
-     * Discards a PUBLISH of a connection that is closing. Only a message of QoS 0 counts as dropped. Any other is not
-     * acknowledged, so the client can send it again.
+     * Returns a future that is complete unless the PUBLISH must wait for the Receive Maximum. Ask again after the wait.
+     *
+     * <p>Some libraries ignore that limit, so a PUBLISH beyond it waits for an answer that is under way. Waiting cannot
+     * help if all packet ids belong to QoS 2, because their PUBREL packets would be stuck behind the unread PUBLISH
+     * packets. The client is disconnected then.
      */
-    void drop(Inbound.Publish publish) {
-        if (publish.message().qos() == 0) {
-            intake.dropped();
+    CompletableFuture<Void> spaceFor(Inbound.Publish publish) {
+        if (publish.message().qos() == 0 || ignoresPublishes || !exceedsReceiveMaximum(publish.packetId())) {
+            return DONE;
         }
+        if (pendingReleases > 0 || unanswered.stream().anyMatch(earlier -> earlier.qos() == 1)) {
+            nextAnswer = new CompletableFuture<>();
+            return nextAnswer;
+        }
+        ignoresPublishes = true;
+        disconnect.accept(
+                ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                "the client has more than " + EdgeConfig.RECEIVE_MAXIMUM + " unacknowledged messages of QoS 2");
+        return DONE;
     }
 
     private boolean exceedsReceiveMaximum(int packetId) {
-        if (isMqtt3) {
+        if (isMqtt3 || !writer.isOpen()) {
             return false;
         }
         // A repeated PUBLISH of QoS 2 moves back from the incomplete messages to the unanswered ones.
@@ -131,6 +124,38 @@ final class IncomingPublishes {
             incomplete.remove(packetId);
         }
         return unanswered.size() + incomplete.size() >= EdgeConfig.RECEIVE_MAXIMUM;
+    }
+
+    /** Notes that a record of the next PUBLISH is being written, so that {@link #drain} waits for its answer. */
+    void beginWriting() {
+        isWriting = true;
+    }
+
+    /** Answers a PUBLISH whose records have been written, when they are stored and all earlier packets are answered. */
+    void acknowledgeWhen(Inbound.Publish publish, CompletableFuture<Void> stored) {
+        isWriting = false;
+        int qos = publish.message().qos();
+        if (qos == 0) {
+            if (whenDrained != null && unanswered.isEmpty()) {
+                whenDrained.run();
+            }
+            return;
+        }
+        CompletableFuture<Void> answerable = stored;
+        if (stored.isCompletedExceptionally()) {
+            if (!canAcknowledge(failureOf(stored))) {
+                // The client will send this message again. Later messages are ignored, so that they cannot overtake it.
+                ignoresPublishes = true;
+            } else if (qos == 2 && !isMqtt3) {
+                // After a PUBREC with an error, the client may reuse the packet id. The session may have stored that id
+                // before a restart or a move, so the id is released first.
+                answerable = intake.released(publish.packetId()).thenCompose(done -> stored);
+            }
+        }
+        unanswered.add(new Unanswered(publish.packetId(), qos, loop.ticker().nanoTime(), answerable));
+        if (unanswered.size() == 1) {
+            answer();
+        }
     }
 
     /** Processes a PUBREL, and sends the PUBCOMP once the release is stored. */
@@ -145,6 +170,7 @@ final class IncomingPublishes {
                     incomplete.remove(packetId);
                     writer.acknowledge(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "", Map.of());
                     writer.flush();
+                    nextAnswer.complete(null);
                 }));
     }
 
@@ -152,11 +178,12 @@ final class IncomingPublishes {
      * Returns whether a failed PUBLISH is answered with a PUBACK or PUBREC, instead of a disconnect.
      *
      * <p>An MQTT 3 acknowledgement cannot carry an error, so a temporary refusal disconnects such a client. A permanent
-     * refusal is acknowledged anyway, because the client would otherwise resend the message forever.
+     * refusal is acknowledged anyway, because the client would otherwise resend the message forever. A closed
+     * connection cannot report a temporary refusal either.
      */
     private boolean canAcknowledge(Throwable failure) {
         return failure instanceof RefusedException refused
-                && !(isMqtt3 && refused.reason().isRetriable());
+                && !(refused.reason().isRetriable() && (isMqtt3 || !writer.isOpen()));
     }
 
     /**
@@ -169,6 +196,7 @@ final class IncomingPublishes {
         }
         while (!unanswered.isEmpty() && unanswered.element().stored().isDone()) {
             write(unanswered.remove());
+            nextAnswer.complete(null);
         }
         writer.flush();
         if (!unanswered.isEmpty()) {
@@ -177,7 +205,7 @@ final class IncomingPublishes {
             if (timer == null) {
                 checkTimeout();
             }
-        } else if (whenDrained != null) {
+        } else if (whenDrained != null && !isWriting) {
             whenDrained.run();
         }
     }
@@ -214,12 +242,8 @@ final class IncomingPublishes {
         Unanswered oldest = unanswered.peek();
         timer = null;
         if (oldest != null && !oldest.stored().isDone() && writer.isOpen()) {
-            // The timeout is postponed while derived publications wait for the rate limit or for backpressure.
-            long left = !intake.sent().isDone()
-                    ? timeout.toNanos()
-                    : oldest.receivedAtNanos()
-                            + timeout.toNanos()
-                            - loop.ticker().nanoTime();
+            long left =
+                    oldest.writtenAtNanos() + timeout.toNanos() - loop.ticker().nanoTime();
             if (left > 0) {
                 timer = loop.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
             } else {
@@ -228,20 +252,9 @@ final class IncomingPublishes {
         }
     }
 
-    /** Runs a task when all messages have been passed to the producer, or else after the timeout. */
-    void afterSending(Runnable task) {
-        if (intake.sent().isDone()) {
-            task.run();
-        } else {
-            var unused = intake.sent()
-                    .copy()
-                    .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .thenRunAsync(task, loop);
-        }
-    }
-
-    /** Cancels the timer, which would keep a closed connection in memory. */
-    void cancelTimeout() {
+    /** Ends the wait for the Receive Maximum, and cancels the timer, which would keep the connection in memory. */
+    void close() {
+        nextAnswer.complete(null);
         if (timer != null) {
             timer.cancel(false);
         }

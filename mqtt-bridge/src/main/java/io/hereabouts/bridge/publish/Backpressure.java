@@ -220,7 +220,7 @@ public final class Backpressure {
     /** The handle through which one connection asks for permission to publish, and waits for its turn. */
     public final class Publisher {
         private final String user;
-        private @Nullable Runnable resume;
+        private @Nullable CompletableFuture<Void> turn;
         private long needed;
 
         /** The cost that this publisher has been credited with in the turns of its current wait. */
@@ -229,10 +229,8 @@ public final class Backpressure {
         /** This publisher's part of {@link #reserved}. */
         private long reservation;
 
-        private boolean isClosed;
         private long unspent;
         private long skipsUsedUntil = Long.MIN_VALUE;
-        private @Nullable CompletableFuture<Void> pause;
 
         /** Whether the connection's own rate was low enough when it last tried to skip the queue. */
         private boolean isInfrequent;
@@ -247,19 +245,6 @@ public final class Backpressure {
         }
 
         /**
-         * Makes the connection's next PUBLISH wait until {@code end} completes. If the connection closes first,
-         * {@code end} is cancelled.
-         */
-        public void pauseUntil(CompletableFuture<Void> end) {
-            synchronized (Backpressure.this) {
-                pause = end;
-                if (isClosed) {
-                    end.cancel(false);
-                }
-            }
-        }
-
-        /**
          * Returns whether a PUBLISH of this size may be processed now, and reserves capacity for it if so. Afterwards
          * the caller must call {@link #release} when it has processed all its packets, or {@link #awaitTurn} if the
          * result was false.
@@ -267,9 +252,6 @@ public final class Backpressure {
         public boolean tryAcquire(long bytes) {
             long cost = FIXED_COST + bytes;
             synchronized (Backpressure.this) {
-                if (pause != null && !pause.isDone()) {
-                    return false;
-                }
                 if (cost > unspent) {
                     if (!hasCapacity() && !trySkipQueue(cost)) {
                         return false;
@@ -318,28 +300,19 @@ public final class Backpressure {
          * called during the wait.
          *
          * @param bytes the size of the PUBLISH that has to wait
-         * @param whenReady called once, when {@link #tryAcquire} will succeed for this size. It runs on any thread
-         *     while a lock is held, so it must only schedule the work.
+         * @return completes when {@link #tryAcquire} will succeed for this size. That happens on any thread while a lock
+         *     is held, so a dependent action must only schedule its work.
          */
-        public void awaitTurn(long bytes, Runnable whenReady) {
+        public CompletableFuture<Void> awaitTurn(long bytes) {
+            var ready = new CompletableFuture<Void>();
             synchronized (Backpressure.this) {
                 needed = FIXED_COST + bytes;
                 collected = 0;
-                resume = whenReady;
-                if (pause == null || pause.isDone()) {
-                    enqueue();
-                } else {
-                    release();
-                    var unused = pause.thenRun(this::enqueue);
-                }
-            }
-        }
-
-        private void enqueue() {
-            synchronized (Backpressure.this) {
+                turn = ready;
                 waiting.computeIfAbsent(user, absent -> new ArrayDeque<>()).add(this);
                 release();
             }
+            return ready;
         }
 
         /**
@@ -348,35 +321,31 @@ public final class Backpressure {
          */
         private boolean takeTurn() {
             collected += COST_PER_TURN;
-            if (resume != null && collected >= needed) {
+            if (turn != null && collected >= needed) {
                 endWait(collected);
             }
-            return resume == null;
+            return turn == null;
         }
 
         /** Returns whether the wait is over without a turn, because the publisher may skip the queue now. */
         private boolean tryLeaveQueue() {
-            if (resume != null && isInfrequent && trySkipQueue(needed)) {
+            if (turn != null && isInfrequent && trySkipQueue(needed)) {
                 endWait(needed);
             }
-            return resume == null;
+            return turn == null;
         }
 
         private void endWait(long cost) {
-            Runnable task = Objects.requireNonNull(resume);
-            resume = null;
+            CompletableFuture<Void> ready = Objects.requireNonNull(turn);
+            turn = null;
             reserve(cost);
-            task.run();
+            ready.complete(null);
         }
 
-        /** Stops waiting, and releases the reserved capacity. Must be called at the end of the connection. */
+        /** Stops waiting, and releases the reserved capacity. Must be called when no more PUBLISH can follow. */
         public void close() {
             synchronized (Backpressure.this) {
-                resume = null;
-                isClosed = true;
-                if (pause != null) {
-                    pause.cancel(false);
-                }
+                turn = null;
                 release();
             }
         }

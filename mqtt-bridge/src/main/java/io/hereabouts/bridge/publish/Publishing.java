@@ -125,8 +125,8 @@ public final class Publishing {
     }
 
     /**
-     * Counts one replayed publication. The result completes when its publisher may continue, which takes longer while
-     * routers or trackers lag.
+     * Asks for the permit to write one replayed publication, which takes longer while routers or trackers lag. Cancel
+     * the result to stop waiting.
      */
     public CompletableFuture<Void> replayPermit() {
         return replayPermits.get();

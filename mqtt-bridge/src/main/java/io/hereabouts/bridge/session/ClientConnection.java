@@ -5,6 +5,7 @@ import io.hereabouts.bridge.publish.ReceivedPublishes;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The view that the session code has of an authenticated MQTT connection. All methods are called on the edge loop. */
@@ -62,12 +63,11 @@ public interface ClientConnection extends Link {
      */
     void refuse(String tag, ReasonCode code, String reason);
 
-    /**
-     * Disconnects the client, because another edge has claimed its client id.
-     *
-     * @param tag the value of the tag {@code reason} in the counter of refusals
-     */
-    void takenOver(String tag, ReasonCode code, String reason);
+    /** Disconnects the client, because another edge has claimed its client id. Only the first call has an effect. */
+    void takenOver(String reason);
+
+    /** Limits the time for which the messages of a disconnected client may still wait to be written. */
+    void dropLastMessagesAfter(Duration timeout);
 
     /** Stops accepting PUBLISH packets, and ends the connection once the accepted packets are acknowledged. */
     void drain();

@@ -7,7 +7,7 @@ import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
-import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +36,9 @@ final class HandOver {
 
     /** The longest time that the new edge waits for the last cursor of an old edge that is still alive. */
     static final long RELEASE_TIMEOUT_MILLIS = 5_000;
+
+    /** The time that the last messages of the old connection have. It leaves the rest of the hand-over its time. */
+    private static final Duration LAST_MESSAGES_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The time that is added to {@link #RELEASE_TIMEOUT_MILLIS} if the old edge may still be writing a QoS 2
@@ -264,7 +267,9 @@ final class HandOver {
     }
 
     /**
-     * Begins to release a client id that a later claim has won: disconnects the client, and suspends its wills.
+     * Begins to release a client id that a later claim has won: disconnects the client, and suspends its wills. A
+     * connected client keeps its session until its connection has ended, which calls {@link #advance} again. The will
+     * and the new connection therefore cannot overtake the client's last messages.
      *
      * @param deleted whether the new owner has already deleted this edge's claim, and so has taken over its wills
      */
@@ -278,8 +283,11 @@ final class HandOver {
             // A connection that has no CONNACK yet is refused by Connects instead.
             if (own.state() == SessionState.ONLINE) {
                 String to = owner.map(claim -> "edge " + claim.edge()).orElse("another edge");
-                session.connection.takenOver(
-                        "taken_over", ReasonCode.SESSION_TAKEN_OVER, "the client has connected to " + to);
+                session.connection.takenOver("the client has connected to " + to);
+                session.connection.dropLastMessagesAfter(deleted ? Duration.ZERO : LAST_MESSAGES_TIMEOUT);
+                if (!deleted) {
+                    return;
+                }
             }
             lifecycle.detach(own, session, false, session.expirySeconds);
         }

@@ -236,6 +236,8 @@ final class SessionCoordinator implements OwnClaim.Driver {
     private void endSession(OwnClaim own, @Nullable ClientConnection connection, ReasonCode code, String reason) {
         if (connection != null) {
             connection.disconnect(code, reason);
+            // The session and its will cannot wait for the client's last messages.
+            connection.dropLastMessagesAfter(Duration.ZERO);
             close(connection, false, 0);
         }
         lifecycle.end(own);

@@ -85,6 +85,10 @@ final class EmbeddedSocket extends EmbeddedChannel {
         return !unread.isEmpty();
     }
 
+    int unreadBytes() {
+        return unread.stream().mapToInt(bytes -> bytes.length).sum();
+    }
+
     /** Returns all bytes that the client has read so far. */
     byte[] output() {
         return output.toByteArray();

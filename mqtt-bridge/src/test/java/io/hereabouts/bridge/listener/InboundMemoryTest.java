@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,20 @@ class InboundMemoryTest {
         assertThat(client.send(LARGE).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
         shared.add(client.publisher.user(), -share);
         assertThat(edge.refusals).containsExactly("packet_memory");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldRefuseOnceWhileAClientThatDoesNotReadKeepsItsLargePacket() {
+        ScriptedConnection client = edge.accepted(connect("c"));
+        long share = shared.available(client.publisher.user());
+        shared.add(client.publisher.user(), share);
+        client.socket.setClientReads(false);
+
+        client.send(Arrays.copyOf(LARGE, LARGE.length - 1));
+
+        assertThat(edge.refusals).containsExactly("packet_memory");
+        shared.add(client.publisher.user(), -share);
     }
 
     @ParameterizedTest

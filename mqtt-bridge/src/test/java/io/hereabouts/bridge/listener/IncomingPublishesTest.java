@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.listener;
 
+import static io.hereabouts.bridge.config.EdgeConfig.RECEIVE_MAXIMUM;
 import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.connectMqtt3;
 import static io.hereabouts.bridge.listener.ClientBytes.publish;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +50,29 @@ class IncomingPublishesTest {
         kafka.complete(null);
 
         assertThat(client.written()).containsExactly("PUBACK 1", "PUBREC 2", "PUBACK 3 NOT_AUTHORIZED");
+    }
+
+    @Test
+    void shouldStopReadingAtTheReceiveMaximumUntilItHasAcknowledged() {
+        client.outcomes.addAll(Collections.nCopies(RECEIVE_MAXIMUM, kafka));
+        client.send(publishes(1, 3 * RECEIVE_MAXIMUM));
+        assertThat(client.events()).hasSize(RECEIVE_MAXIMUM);
+        assertThat(client.socket.hasUnread()).isTrue();
+
+        kafka.complete(null);
+
+        assertThat(client.written()).hasSize(3 * RECEIVE_MAXIMUM).allMatch(packet -> packet.startsWith("PUBACK"));
+    }
+
+    @Test
+    void shouldDisconnectAtTheReceiveMaximumIfOnlyAPubrelCouldHelp() {
+        client.send(publishes(2, RECEIVE_MAXIMUM + 1));
+
+        assertThat(client.written()).hasSize(RECEIVE_MAXIMUM + 1).endsWith("DISCONNECT RECEIVE_MAXIMUM_EXCEEDED");
+    }
+
+    private static byte[][] publishes(int qos, int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(id -> publish(qos, id)).toArray(byte[][]::new);
     }
 
     @Test

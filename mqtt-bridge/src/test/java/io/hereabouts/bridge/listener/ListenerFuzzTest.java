@@ -139,6 +139,7 @@ class ListenerFuzzTest {
             perform(Action.UNBLOCK);
             perform(Action.ANSWER);
             client.socket.closeByClient();
+            client.socket.advance(ScriptedEdge.PUBLISH_TIMEOUT);
             events.addAll(client.events());
         }
 

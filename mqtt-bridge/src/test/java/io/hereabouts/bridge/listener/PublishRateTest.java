@@ -58,6 +58,17 @@ class PublishRateTest {
     }
 
     @Test
+    void shouldChargeEachRecordOfAListOnceAndGoOnAfterTheSocketHasClosed() {
+        client.transport().limitRate(quotas.of("ann", new RateLimit(10, 0)));
+        client.recordsPerMessage = 50;
+        client.send(publish(0, 0)).socket.closeByClient();
+
+        assertThat(client.events()).hasSize(11);
+        assertThat(eventsWithin(3)).hasSize(30);
+        assertThat(eventsWithin(1)).hasSize(9 + 1).endsWith("closed");
+    }
+
+    @Test
     void shouldAllowNoLargerBurstAfterASilence() {
         client.transport().limitRate(quotas.of("ann", new RateLimit(10, 0)));
         eventsWithin(5);

@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.listener;
 
 import io.hereabouts.bridge.connection.ClientTransport;
+import io.hereabouts.bridge.connection.PreparedRecord;
 import io.hereabouts.bridge.connection.PublishIntake;
 import io.hereabouts.bridge.connection.SubscribeIntake;
 import io.hereabouts.bridge.delivery.Message;
@@ -44,6 +45,11 @@ final class ScriptedConnection implements ClientTransport.Listener, PublishIntak
 
     /** One task for each unanswered SUBSCRIBE and UNSUBSCRIBE, which grants that request. */
     final Deque<Runnable> answers = new ArrayDeque<>();
+
+    /** The permits for the next records. A message counts as replayed while there are any. */
+    final Deque<CompletableFuture<Void>> replayPermits = new ArrayDeque<>();
+
+    int recordsPerMessage = 1;
 
     private final boolean isWebSocket;
     private final List<String> events = new ArrayList<>();
@@ -141,14 +147,25 @@ final class ScriptedConnection implements ClientTransport.Listener, PublishIntak
     }
 
     @Override
-    public CompletableFuture<Void> received(int packetId, ApplicationMessage message) {
-        events.add("PUBLISH " + (message.qos() == 0 ? 0 : packetId));
-        return Objects.requireNonNullElse(outcomes.poll(), STORED);
+    public CompletableFuture<List<PreparedRecord>> prepare(int packetId, ApplicationMessage message, int packetBytes) {
+        var record = new PreparedRecord(
+                packetBytes,
+                /* isReplayed= */ !replayPermits.isEmpty(),
+                () -> {
+                    events.add("PUBLISH " + (message.qos() == 0 ? 0 : packetId));
+                    return Objects.requireNonNullElse(outcomes.poll(), STORED);
+                });
+        return CompletableFuture.completedFuture(Collections.nCopies(recordsPerMessage, record));
     }
 
     @Override
-    public void dropped() {
-        events.add("dropped");
+    public CompletableFuture<Void> replayPermit() {
+        return replayPermits.remove();
+    }
+
+    @Override
+    public void dropped(int records) {
+        events.addAll(Collections.nCopies(records, "dropped"));
     }
 
     @Override

@@ -116,7 +116,10 @@ final class ScriptedEdge implements AutoCloseable {
 
     @Override
     public void close() {
-        connections.forEach(connection -> connection.socket.closeByClient());
+        for (ScriptedConnection connection : connections) {
+            connection.socket.closeByClient();
+            connection.socket.advance(PUBLISH_TIMEOUT);
+        }
         assertThat(refusals).doesNotContain("bug");
         assertThat(unauthenticatedMemory().used() + inboundMemory().used())
                 .as("bytes taken from the shared budget")

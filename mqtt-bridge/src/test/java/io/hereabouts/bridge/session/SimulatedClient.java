@@ -15,6 +15,7 @@ import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -352,9 +353,15 @@ final class SimulatedClient {
         }
 
         @Override
-        public void takenOver(String tag, ReasonCode code, String reason) {
-            assertThat(code).isEqualTo(ReasonCode.SESSION_TAKEN_OVER);
-            disconnect(code, reason);
+        public void dropLastMessagesAfter(Duration timeout) {
+            assertThat(closed).isTrue();
+        }
+
+        @Override
+        public void takenOver(String reason) {
+            if (!closed) {
+                disconnect(ReasonCode.SESSION_TAKEN_OVER, reason);
+            }
         }
 
         @Override

@@ -18,6 +18,7 @@ import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.Command;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -292,7 +293,14 @@ class DerivedPublicationsIT {
                 directory.resolve("security.yaml"),
                 StandardCopyOption.ATOMIC_MOVE);
 
-        await().until(() -> skipped() > 0 && publicationsInKafka() + skipped() == 10_001);
+        await().atMost(Duration.ofSeconds(30)).until(() -> publicationsInKafka() + skipped() + dropped() == 10_001);
+        assertThat(skipped()).isPositive();
+    }
+
+    private double dropped() {
+        return metrics.find("hereabouts.edge.dropped").tag("reason", "connection_closed").counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
     }
 
     @Test

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.util.GeometryFixer;
@@ -148,22 +149,26 @@ class EntityGeofenceIT {
         assertReceived(inside, List.of("end"));
     }
 
-    @Test
-    void shouldNotLetTheNextConnectionOvertakeMessagesThatWaitForAResolver() throws Exception {
+    /** Each lookup fails after a second, and the queue of the first connection has two seconds. */
+    @ParameterizedTest
+    @CsvSource({"1, false, old end", "1, true, old end", "10, false, end", "10, true, end"})
+    void shouldNotLetTheNextConnectionOvertakeMessagesThatWaitForAResolver(
+            int lookups, boolean movesToAnotherEdge, String expected) throws Exception {
         List<String> inside = subscribeAt(PARIS);
         Edge north = stack.startEdge("north", config -> config.set("edge.publish-timeout", "2s"));
         stack.resolver.close();
 
         try (RawMqtt first = RawMqtt.withSession(north.port(), "office")) {
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < lookups; i++) {
                 first.send(0x30, message(RawMqtt.userProperties(1, "geofence", "ENTITY (depot)"), "unresolved"));
             }
             first.send(0x30, message(new byte[0], "old"));
             first.send(0xE0, new byte[0]);
         }
-        clients.add(MqttTestClient.connected(north.port(), "office")).publish(TOPIC, MqttQos.AT_MOST_ONCE, "end");
+        Edge next = movesToAnotherEdge ? stack.west : north;
+        clients.add(MqttTestClient.connected(next.port(), "office")).publish(TOPIC, MqttQos.AT_MOST_ONCE, "end");
 
-        assertReceived(inside, List.of("old", "end"));
+        assertReceived(inside, List.of(expected.split(" ", -1)));
     }
 
     /** Returns a PUBLISH of QoS 0 without its fixed header. */

@@ -225,7 +225,7 @@ public interface StackSettings {
 
         /**
          * The maximum time that a PUBACK or PUBREC waits for Kafka's acknowledgement. After that time, the client is
-         * disconnected.
+         * disconnected. It is also the time in which the last messages of a closed connection must be written.
          */
         @WithDefault("10s")
         Duration publishTimeout();

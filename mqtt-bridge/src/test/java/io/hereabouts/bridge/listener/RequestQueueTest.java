@@ -15,16 +15,20 @@ import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.BufferLeaks;
+import io.hereabouts.bridge.connection.ClientTransport;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(BufferLeaks.class)
-class RequestOrderTest {
+class RequestQueueTest {
 
     @AutoClose
     private final ScriptedEdge edge = new ScriptedEdge();
@@ -90,9 +94,9 @@ class RequestOrderTest {
     }
 
     @Test
-    void shouldHoldOnlyThePausedConnectionUntilItsPauseEnds() {
+    void shouldHoldOnlyTheReplayingConnectionUntilItHasAPermit() {
         var permit = new CompletableFuture<Void>();
-        client.publisher.pauseUntil(permit);
+        client.replayPermits.add(permit);
         assertThat(client.send(publish(1, 1), publish(1, 2)).events()).isEmpty();
         assertThat(edge.accepted(connect("other")).send(publish(1, 7)).events()).containsExactly("PUBLISH 7");
 
@@ -103,9 +107,12 @@ class RequestOrderTest {
 
     @Test
     void shouldPassOnTheMessagesOfAClientThatLeavesUnderBackpressure() {
-        var unused = edge.fillWriteBuffer();
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
         // Reading pauses before all of these packets are decoded.
         client.send(repeat(200, publish(0, 0)), DISCONNECT).socket.closeByClient();
+        assertThat(client.events()).isEmpty();
+
+        stored.complete(null);
 
         assertThat(client.events()).hasSize(201).endsWith("PUBLISH 0", "closed normally");
     }
@@ -122,35 +129,42 @@ class RequestOrderTest {
 
     @Test
     void shouldHonorAHeldDisconnectAtATakeover() {
-        var unused = edge.fillWriteBuffer();
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
         assertThat(client.send(publish(0, 0), DISCONNECT).events()).isEmpty();
-
         ScriptedConnection next = edge.open(connect("c")).admit();
+        assertThat(client.events()).isEmpty();
+        assertThat(next.events()).containsExactly("CONNECT");
+
+        stored.complete(null);
 
         assertThat(client.events()).containsExactly("PUBLISH 0", "closed normally");
-        assertThat(next.events()).containsExactly("CONNECT", "opened");
+        assertThat(next.events()).containsExactly("opened");
     }
 
     @Test
     void shouldHonorADisconnectThatAPauseHasLeftUndecodedAtATakeover() {
-        var unused = edge.fillWriteBuffer();
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
         assertThat(client.send(repeat(200, publish(0, 0)), DISCONNECT).events()).isEmpty();
 
         edge.open(connect("c")).admit();
+        assertThat(client.events()).isEmpty();
+        stored.complete(null);
 
         assertThat(client.events()).hasSize(201).endsWith("PUBLISH 0", "closed normally");
     }
 
     @Test
     void shouldLimitTheLastPacketsOfAClosedConnection() {
-        var unused = edge.fillWriteBuffer();
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
         ScriptedConnection browser = edge.acceptedWebSocket("browser");
         // Each packet has 500 bytes, and takes 13 kB when it is decoded.
         byte[] burst = repeat(400, bytes("PUBLISH { 't' { %s } }".formatted("26 '' '' ".repeat(100))));
         browser.send(frameHeader(burst.length), burst);
 
         browser.socket.closeByClient();
+        stored.complete(null);
 
+        browser.socket.advance(Duration.ofSeconds(1));
         List<String> events = browser.events();
         int published = Collections.frequency(events, "PUBLISH 0");
         assertThat(published).isBetween(300, 330);
@@ -159,12 +173,102 @@ class RequestOrderTest {
     }
 
     @Test
-    void shouldCountTheHeldMessagesOfQos0WhenTheEdgeDisconnectsTheClient() {
+    void shouldWriteTheWaitingMessagesWhenTheEdgeDisconnectsTheClient() {
         client.send(subscribe(1), publish(0, 0), publish(1, 2), unsubscribe(3), publish(0, 0));
 
         client.transport().disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "");
 
-        assertThat(client.events()).containsExactly("SUBSCRIBE", "dropped", "dropped", "closed");
+        assertThat(client.events()).containsExactly("SUBSCRIBE", "PUBLISH 0", "PUBLISH 2", "PUBLISH 0", "closed");
+    }
+
+    @Test
+    void shouldDropAndCountTheRestOfAClosedQueueAtTheTimeout() {
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
+        client.recordsPerMessage = 2;
+        client.send(publish(0, 0), publish(1, 1), publish(0, 0)).socket.closeByClient();
+        client.socket.advance(ScriptedEdge.PUBLISH_TIMEOUT.minusSeconds(1));
+        assertThat(client.events()).isEmpty();
+
+        client.socket.advance(Duration.ofSeconds(1));
+        stored.complete(null);
+
+        assertThat(client.events()).containsExactly("dropped", "dropped", "dropped", "closed");
+        assertThat(edge.refusals).containsExactly("queue_timeout");
+    }
+
+    @Test
+    void shouldCountTheRestOfAListWhenOneOfItsRecordsFails() {
+        client.recordsPerMessage = 4;
+        client.outcomes.addAll(
+                List.of(ScriptedConnection.STORED, CompletableFuture.failedFuture(new TimeoutException())));
+
+        assertThat(client.send(publish(0, 0)).events()).containsExactly("PUBLISH 0", "PUBLISH 0", "dropped", "dropped");
+    }
+
+    @Test
+    void shouldShortenTheTimeoutOfAClosedQueueWhenTheClientConnectsToAnotherEdge() {
+        var unused = edge.fillWriteBuffer();
+        ClientTransport transport = client.transport();
+        client.send(publish(0, 0), DISCONNECT).socket.closeByClient();
+
+        transport.dropLastMessagesAfter(Duration.ofSeconds(2));
+        assertThat(client.events()).isEmpty();
+        client.socket.advance(Duration.ofSeconds(2));
+
+        assertThat(client.events()).containsExactly("dropped", "closed normally");
+    }
+
+    @Test
+    void shouldChargeThePreparedRecordsOfAClosedQueueToItsUser() {
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
+        client.recordsPerMessage = 200;
+        client.send(publish(0, 0)).socket.closeByClient();
+        assertThat(edge.inboundMemory().usedBy(client.publisher.user())).isPositive();
+
+        stored.complete(null);
+
+        assertThat(client.events()).hasSize(201).endsWith("closed");
+        assertThat(edge.inboundMemory().used()).isZero();
+    }
+
+    @Test
+    void shouldDropAQueueThatExceedsTheMemoryOfItsUser() {
+        var unused = edge.fillWriteBuffer();
+        client.recordsPerMessage = 200;
+        long share = edge.inboundMemory().available(client.publisher.user());
+        edge.inboundMemory().add(client.publisher.user(), share);
+
+        assertThat(client.send(publish(0, 0)).written()).containsExactly("DISCONNECT QUOTA_EXCEEDED");
+
+        assertThat(client.events()).hasSize(201).containsOnly("dropped", "closed");
+        edge.inboundMemory().add(client.publisher.user(), -share);
+    }
+
+    @Test
+    void shouldLetOtherTasksRunBetweenTheRecordsOfALongList() {
+        client.recordsPerMessage = 1_000;
+        client.outcomes.addAll(Collections.nCopies(1_000, ScriptedConnection.STORED));
+
+        client.socket.pipeline().fireChannelRead(Unpooled.wrappedBuffer(publish(1, 1)));
+
+        assertThat(client.outcomes).hasSizeGreaterThan(500);
+        client.socket.advance(Duration.ofSeconds(3));
+        assertThat(client.events()).hasSize(1_000);
+        assertThat(client.written()).containsExactly("PUBACK 1");
+    }
+
+    @Test
+    void shouldFinishAndAcknowledgeAListThatHasBegunBeforeItDrains() {
+        var permit = new CompletableFuture<Void>();
+        client.recordsPerMessage = 2;
+        client.replayPermits.addAll(List.of(ScriptedConnection.STORED, permit));
+        client.send(publish(1, 1), publish(1, 2)).transport().drain();
+        assertThat(client.written()).isEmpty();
+
+        permit.complete(null);
+
+        assertThat(client.written()).containsExactly("PUBACK 1", "DISCONNECT SERVER_SHUTTING_DOWN");
+        assertThat(client.events()).containsExactly("PUBLISH 1", "PUBLISH 1", "closed");
     }
 
     @Test
