@@ -11,9 +11,12 @@ import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
+import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAck;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -186,8 +189,41 @@ class UnboundedWorkIT {
         }
     }
 
+    @Test
+    void shouldAnswerEachOfThousandsOfTopicFiltersInOnePacket() {
+        // Every twentieth topic filter is for a status topic, of which a client may have 100. The others are equal.
+        List<MqttTopicFilter> topicFilters = IntStream.range(0, 2_500)
+                .mapToObj(i -> MqttTopicFilter.of(i % 20 == 0 ? "$hereabouts/neighborhoods/" + i : "t"))
+                .toList();
+        List<Integer> subackCodes = IntStream.range(0, 2_500)
+                .mapToObj(i -> i % 20 == 0 && i >= 2_000 ? 0x97 : 2)
+                .toList();
+        List<Integer> unsubackCodes = IntStream.range(0, 2_500)
+                .mapToObj(i -> i == 1 || (i % 20 == 0 && i < 2_000) ? 0 : 0x11)
+                .toList();
+        try (MqttTestClient client = secured.connected("many", "root")) {
+            Mqtt5SubAck suback = client.async()
+                    .subscribeWith()
+                    .addSubscriptions(topicFilters.stream().map(each -> Mqtt5Subscription.builder()
+                            .topicFilter(each)
+                            .build()))
+                    .send()
+                    .exceptionally(failure -> ((Mqtt5SubAckException) failure).getMqttMessage())
+                    .join();
+            Mqtt5UnsubAck unsuback = client.async()
+                    .unsubscribeWith()
+                    .addTopicFilters(topicFilters)
+                    .send()
+                    .join();
+
+            assertThat(suback.getReasonCodes()).map(code -> code.getCode()).isEqualTo(subackCodes);
+            assertThat(suback.getReasonString().orElseThrow().toString()).contains("at most 100 topic filters");
+            assertThat(unsuback.getReasonCodes()).map(code -> code.getCode()).isEqualTo(unsubackCodes);
+        }
+    }
+
     @ParameterizedTest
-    @CsvSource({"1001, 0, 0", "1000, 21, 1", "1000, 1, 60000"})
+    @CsvSource({"100001, 0, 0", "1000, 600, 1", "1000, 1, 60000"})
     void shouldDisconnectForTooManyTopicFiltersInOnePacket(int filters, int properties, int length) {
         List<MqttTopicFilter> topicFilters = IntStream.range(0, filters)
                 .mapToObj(i -> MqttTopicFilter.of("t/" + i))

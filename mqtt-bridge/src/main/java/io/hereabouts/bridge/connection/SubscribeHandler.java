@@ -23,20 +23,37 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the SUBSCRIBE and UNSUBSCRIBE packets of one connection, and builds the SUBACK and UNSUBACK for each. */
+/**
+ * Executes the SUBSCRIBE and UNSUBSCRIBE packets of one connection, and builds the SUBACK and UNSUBACK for each.
+ *
+ * <p>A packet with many topic filters is executed in parts, like a sequence of packets with one common answer (MQTT 5.0
+ * §3.8.4). Each part waits until the previous part is done. A large packet therefore occupies a shared thread no longer
+ * at a time than a small packet, and each part has the whole {@code edge.subscribe-timeout}.
+ */
 final class SubscribeHandler implements SubscribeIntake {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscribeHandler.class);
 
-    // These limits bound the work for one packet. Every user property applies to every topic filter, so the work grows
-    // with the number of such pairs.
-    private static final int MAX_TOPIC_FILTERS = 1_000;
-    private static final long MAX_PAIRS = 20_000;
-    private static final long MAX_CHARACTERS_OF_PAIRS = 8_000_000;
+    private static final int FILTERS_PER_PART = 1_000;
+
+    /** More topic filters than fit into the memory for one client's subscriptions. */
+    private static final int MAX_TOPIC_FILTERS = 100_000;
+
+    /**
+     * The limit on the length of the user properties times the number of topic filters, because every user property
+     * applies to every topic filter. Descriptors of this length fill the memory for one client's subscriptions.
+     */
+    private static final long MAX_APPLIED_CHARACTERS = 8 << 20;
+
+    /** The length that each user property counts in addition to its value. */
+    private static final int CHARACTERS_PER_PROPERTY = 16;
+
+    private static final int MAX_REASONS = 100;
 
     private final Client client;
     private final ClientTransport transport;
@@ -48,11 +65,8 @@ final class SubscribeHandler implements SubscribeIntake {
     private final Refusals refusals;
     private final SubscriptionService.Subscriber subscriber;
 
-    /**
-     * A future that completes when the latest SUBSCRIBE is parsed. The next SUBSCRIBE is chained to this future, so
-     * that a connection's packets are parsed one at a time and in order.
-     */
-    private CompletableFuture<Void> parsed = CompletableFuture.completedFuture(null);
+    /** A future that completes when the next part of a packet may begin. It keeps the packets in order. */
+    private CompletableFuture<?> turn = CompletableFuture.completedFuture(null);
 
     /** A future that completes when the latest UNSUBACK is sent. The next UNSUBACK waits for it, to keep the order. */
     private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
@@ -82,16 +96,41 @@ final class SubscribeHandler implements SubscribeIntake {
         if (disconnectIfTooLarge(packet.topicFilters(), packet.properties())) {
             return;
         }
-        parsed = parsed.thenRunAsync(() -> activate(packet, suback), parsers).exceptionally(failure -> {
-            LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
-            disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
-            return null;
-        });
+        var answer = new PendingSuback(packet.filters().size(), suback);
+        var unused = inParts(
+                        packet.filters(),
+                        parsers,
+                        part -> activate(new SubscribePacket(part, packet.properties()), answer))
+                .exceptionally(failure -> {
+                    LOG.error("Failed to process a SUBSCRIBE from client {}", client.id(), failure);
+                    disconnect("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
+                    return null;
+                });
     }
 
-    private void activate(SubscribePacket packet, Consumer<SubscribePacket.Answer> suback) {
+    /**
+     * Executes the parts of a packet one after another, and completes the result when the last part is done. The next
+     * packet begins as soon as the last part has begun, so that pipelined packets can share a commit to Kafka.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The nested future tells the beginning of a part from its end.
+    private <T> CompletableFuture<Void> inParts(
+            List<T> filters, Executor executor, Function<List<T>, CompletableFuture<Void>> execute) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < filters.size(); from += FILTERS_PER_PART) {
+            int to = Math.min(filters.size(), from + FILTERS_PER_PART);
+            List<T> part = filters.subList(from, to);
+            var begun = turn.thenApplyAsync(previous -> execute.apply(part), executor);
+            done = begun.thenCompose(Function.identity());
+            turn = to == filters.size() ? begun : done;
+        }
+        return done;
+    }
+
+    /** Executes one part of a SUBSCRIBE. The result never completes if the client is disconnected. */
+    private CompletableFuture<Void> activate(SubscribePacket packet, PendingSuback suback) {
+        var done = new CompletableFuture<Void>();
         if (disconnectIfMalformed(packet.topicFilters())) {
-            return;
+            return done;
         }
         List<SubscribeRules.Decision> decisions = rules.decide(client, packet, quota);
         List<Subscription> wanted = new ArrayList<>();
@@ -109,15 +148,17 @@ final class SubscribeHandler implements SubscribeIntake {
                     refusals.report(client, "subscribe", "not_active", verdict.reason());
                 }
             }
-            SubscribePacket.Answer answer = answer(decisions, verdicts.iterator(), statusOf(wanted), warning);
-            if (client.protocol().isMqtt3() && answer.codes().contains(ReasonCode.QUOTA_EXCEEDED)) {
+            suback.add(decisions, verdicts.iterator(), statusOf(wanted), warning);
+            if (client.protocol().isMqtt3() && suback.codes.contains(ReasonCode.QUOTA_EXCEEDED)) {
                 // The client is disconnected because many MQTT 3 clients ignore a failure in a SUBACK, but subscribe
                 // again when they reconnect.
-                transport.disconnect(ReasonCode.QUOTA_EXCEEDED, answer.reason());
+                transport.disconnect(ReasonCode.QUOTA_EXCEEDED, suback.reason());
             } else {
-                suback.accept(answer);
+                suback.sendIfComplete();
+                done.complete(null);
             }
         });
+        return done;
     }
 
     /**
@@ -132,28 +173,54 @@ final class SubscribeHandler implements SubscribeIntake {
                 .orElse(new StatusTopics.Summary("", OptionalInt.empty()));
     }
 
-    private SubscribePacket.Answer answer(
-            List<SubscribeRules.Decision> decisions,
-            Iterator<SubscribeResult> ofServed,
-            StatusTopics.Summary neighborhood,
-            String warning) {
-        List<ReasonCode> codes = new ArrayList<>();
-        Set<String> reasons = new LinkedHashSet<>();
-        for (SubscribeRules.Decision decision : decisions) {
-            SubscribeResult verdict = decision instanceof SubscribeRules.Refuse refuse
-                    ? new SubscribeResult(refuse.code(), refuse.text())
-                    : ofServed.next();
-            codes.add(verdict.code());
-            reasons.add(verdict.reason());
+    /** Collects the content of a SUBACK from the parts of its SUBSCRIBE. Confined to the edge loop. */
+    private final class PendingSuback {
+        private final int topicFilters;
+        private final Consumer<SubscribePacket.Answer> send;
+        private final List<ReasonCode> codes = new ArrayList<>();
+        private final Set<String> reasons = new LinkedHashSet<>();
+        private OptionalInt entities = OptionalInt.empty();
+
+        PendingSuback(int topicFilters, Consumer<SubscribePacket.Answer> send) {
+            this.topicFilters = topicFilters;
+            this.send = send;
         }
-        reasons.add(neighborhood.warning());
-        reasons.add(warning);
-        reasons.remove("");
-        OptionalInt entities = neighborhood.entities();
-        return new SubscribePacket.Answer(
-                codes,
-                String.join("; ", reasons),
-                entities.isEmpty() ? Map.of() : Map.of(rules.names().entities(), String.valueOf(entities.getAsInt())));
+
+        void add(
+                List<SubscribeRules.Decision> decisions,
+                Iterator<SubscribeResult> ofServed,
+                StatusTopics.Summary neighborhood,
+                String warning) {
+            for (SubscribeRules.Decision decision : decisions) {
+                SubscribeResult verdict = decision instanceof SubscribeRules.Refuse refuse
+                        ? new SubscribeResult(refuse.code(), refuse.text())
+                        : ofServed.next();
+                codes.add(verdict.code());
+                addReason(verdict.reason());
+            }
+            addReason(neighborhood.warning());
+            addReason(warning);
+            entities = entities.isPresent() ? entities : neighborhood.entities();
+        }
+
+        private void addReason(String reason) {
+            if (!reason.isEmpty() && reasons.size() < MAX_REASONS) {
+                reasons.add(reason);
+            }
+        }
+
+        String reason() {
+            return String.join("; ", reasons);
+        }
+
+        void sendIfComplete() {
+            if (codes.size() == topicFilters) {
+                Map<String, String> properties = entities.isEmpty()
+                        ? Map.of()
+                        : Map.of(rules.names().entities(), String.valueOf(entities.getAsInt()));
+                send.accept(new SubscribePacket.Answer(codes, reason(), properties));
+            }
+        }
     }
 
     @Override
@@ -172,12 +239,13 @@ final class SubscribeHandler implements SubscribeIntake {
         List<String> ids = Stream.of(names.neighborhoodId(), names.geofenceId())
                 .flatMap(name -> packet.properties().values(name).stream())
                 .toList();
-        answered = subscriptions
-                .unsubscribe(client.id(), client.connection(), filters, ids)
-                .thenAcceptBoth(
+        List<Subscription> removed = new ArrayList<>();
+        answered = inParts(filters, Runnable::run, part -> subscriptions
+                        .unsubscribe(client.id(), client.connection(), part, ids)
+                        .thenAccept(removed::addAll))
+                .runAfterBoth(
                         answered,
-                        (removed, previous) ->
-                                unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
+                        () -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));
     }
 
     /**
@@ -205,14 +273,11 @@ final class SubscribeHandler implements SubscribeIntake {
     }
 
     private boolean disconnectIfTooLarge(List<String> filters, UserProperties properties) {
-        long propertyCount = properties.all().size();
-        long filterCharacters = filters.stream().mapToLong(String::length).sum();
-        long valueCharacters = properties.all().stream()
-                .mapToLong(each -> each.getValue().length())
+        long propertyCharacters = properties.all().stream()
+                .mapToLong(each -> CHARACTERS_PER_PROPERTY + each.getValue().length())
                 .sum();
-        boolean tooLarge = filters.size() > MAX_TOPIC_FILTERS
-                || filters.size() * propertyCount > MAX_PAIRS
-                || filterCharacters * propertyCount + valueCharacters * filters.size() > MAX_CHARACTERS_OF_PAIRS;
+        boolean tooLarge =
+                filters.size() > MAX_TOPIC_FILTERS || filters.size() * propertyCharacters > MAX_APPLIED_CHARACTERS;
         if (tooLarge) {
             disconnect(
                     "too_costly",

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 final class SubscribeQueue {
 
     /**
-     * The maximum number of subscriptions in a batch, so that a batch costs the edge loop no more than the largest
-     * single SUBSCRIBE.
+     * The maximum number of subscriptions in a batch, so that a batch costs the edge loop no more than one part of a
+     * large SUBSCRIBE.
      */
     private static final int MAX_SUBSCRIPTIONS = 1_000;
 
@@ -45,8 +45,24 @@ final class SubscribeQueue {
         this.executor = executor;
     }
 
+    /** Queues a packet. It is split if it has too many named subscriptions with different neighborhoods for a batch. */
     void add(Request request) {
-        waiting.add(request);
+        List<Subscription> wanted = request.wanted();
+        List<SubscribeResult> verdicts = new ArrayList<>();
+        Set<NeighborhoodId> resolutions = new HashSet<>();
+        int from = 0;
+        for (int i = 0; i < wanted.size(); i++) {
+            Set<NeighborhoodId> own = resolutionsOf(wanted.get(i));
+            if (resolutions.addAll(own) && resolutions.size() > MAX_RESOLUTIONS && i > from) {
+                waiting.add(new Request(wanted.subList(from, i), verdicts::addAll));
+                resolutions = own;
+                from = i;
+            }
+        }
+        waiting.add(new Request(wanted.subList(from, wanted.size()), last -> {
+            verdicts.addAll(last);
+            request.suback().accept(verdicts);
+        }));
         if (!executing) {
             executeNextBatch();
         }
@@ -82,10 +98,7 @@ final class SubscribeQueue {
             boolean replaces = false;
             for (Subscription each : waiting.element().wanted()) {
                 replaces |= !keys.add(each.key());
-                resolutions.addAll(each.constraint().resolvedAreas().keySet());
-                if (each.neighborhood().hasMembers()) {
-                    resolutions.add(each.neighborhood());
-                }
+                resolutions.addAll(resolutionsOf(each));
             }
             if (!batch.isEmpty()
                     && (replaces || keys.size() > MAX_SUBSCRIPTIONS || resolutions.size() > MAX_RESOLUTIONS)) {
@@ -94,5 +107,15 @@ final class SubscribeQueue {
             batch.add(waiting.remove());
         }
         return batch;
+    }
+
+    /** Returns a new set of the neighborhoods and areas that a resolver must compute for a subscription. */
+    private static Set<NeighborhoodId> resolutionsOf(Subscription subscription) {
+        Set<NeighborhoodId> resolutions =
+                new HashSet<>(subscription.constraint().resolvedAreas().keySet());
+        if (subscription.neighborhood().hasMembers()) {
+            resolutions.add(subscription.neighborhood());
+        }
+        return resolutions;
     }
 }

@@ -36,18 +36,33 @@ class SubscribeQueueTest {
                 .containsExactly(1, 8, 3);
     }
 
+    @Test
+    void shouldSplitAPacketWithManyNeighborhoods() {
+        List<Subscription> packet = IntStream.rangeClosed(1, 12)
+                .mapToObj(Integer::toHexString)
+                .flatMap(id -> Stream.of(wanted("c", "a", id, id), wanted("c", "b", id, id)))
+                .toList();
+
+        assertThat(batchSizesOfPackets(Stream.of(packet))).containsExactly(16, 8);
+    }
+
+    /** Sends each subscription in a packet of its own. */
+    private static List<Integer> batchSizes(Stream<Subscription> subscriptions) {
+        return batchSizesOfPackets(subscriptions.map(List::of));
+    }
+
     /**
-     * Sends each subscription in a packet of its own, and returns the sizes of the batches that the queue forms. Also
-     * checks that the packets get their own verdicts in order.
+     * Returns the sizes of the batches that the queue forms. Also checks that the packets get their own verdicts in
+     * order.
      */
-    private static List<Integer> batchSizes(Stream<Subscription> packets) {
+    private static List<Integer> batchSizesOfPackets(Stream<List<Subscription>> packets) {
         Deque<SubscribeQueue.Request> batches = new ArrayDeque<>();
         var queue = new SubscribeQueue(batches::add);
         List<List<SubscribeResult>> expected = new ArrayList<>();
         List<List<SubscribeResult>> answered = new ArrayList<>();
         packets.forEach(each -> {
-            expected.add(List.of(verdictOn(each)));
-            queue.add(new SubscribeQueue.Request(List.of(each), answered::add));
+            expected.add(each.stream().map(SubscribeQueueTest::verdictOn).toList());
+            queue.add(new SubscribeQueue.Request(each, answered::add));
         });
         List<Integer> sizes = new ArrayList<>();
         while (!batches.isEmpty()) {
