@@ -155,7 +155,7 @@ public final class HttpAuthenticator {
         return new Credentials(
                 "",
                 Optional.empty(),
-                Optional.of(pair.substring(0, colon)).filter(user -> !user.isEmpty()),
+                Optional.of(pair.substring(0, colon)),
                 Optional.of(pair.substring(colon + 1).getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -183,13 +183,13 @@ public final class HttpAuthenticator {
                     true);
         }
         AccessControl file = access.get();
-        if (authorization == null) {
+        Credentials credentials = credentials(authorization);
+        if (credentials.password().isEmpty()) {
             return caller(
                     file,
                     new Admission(
                             new Identity("", Optional.empty()), new Admission.Anonymous(), Set.of(), Optional.empty()));
         }
-        Credentials credentials = credentials(authorization);
         String digest = digest(credentials);
         if (file.acceptsTokens() && isVerifiedToken(digest)) {
             // A token cannot be guessed, so no rate limit applies. It is still checked again, because it may have

@@ -122,6 +122,20 @@ class AuthenticationTest {
     }
 
     @Test
+    void shouldTreatEmptyCredentialsAsMissing() throws Exception {
+        denied(password("", ""), 0x87, "no role");
+        policy = parse(file + "anonymous: {roles: [guest]}\n");
+
+        Credentials emptyName = new Credentials("c", Optional.empty(), Optional.of(""), Optional.empty());
+        assertThat(admitted(Authentication.check(policy, emptyName)).user()).isEmpty();
+        assertThat(admitted(password("", "")).user()).isEmpty();
+        denied(password("", "secret"), 0x86, "no such user");
+        denied(password("alice", ""), 0x86, "wrong password");
+        Credentials certificate = new Credentials("c", Optional.of("sensor-7"), Optional.of(""), Optional.empty());
+        assertThat(admitted(Authentication.check(policy, certificate)).user()).contains("sensor-7");
+    }
+
+    @Test
     void shouldAdmitByCertificate() {
         Credentials listed = new Credentials("c", Optional.of("sensor-7"), Optional.empty(), Optional.empty());
         assertThat(admitted(Authentication.check(policy, listed)).identity().user())

@@ -75,6 +75,12 @@ class HttpAuthenticatorTest {
     }
 
     @Test
+    void shouldTakeAnEmptyUserNameAndPasswordForAnAnonymousCaller() {
+        assertThat(authenticator.authenticate(basic("", ""), "192.0.2.1").user())
+                .isEmpty();
+    }
+
+    @Test
     void shouldNeitherBeginNorEndALockOutWhenTheWallClockIsStepped() {
         now = now.minusSeconds(3_600);
         assertThat(status(ANN)).isEqualTo(200);
