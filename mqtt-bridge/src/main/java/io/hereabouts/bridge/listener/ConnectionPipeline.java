@@ -9,7 +9,6 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.ssl.SslContext;
@@ -17,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -117,15 +117,14 @@ final class ConnectionPipeline {
             pipeline.addLast(newTlsHandler(channel));
         }
         if (kind == MqttListener.WEBSOCKET || kind == MqttListener.SECURE_WEBSOCKET) {
-            pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(/* maxContentLength= */ 0));
+            Consumer<String> onRefusal = cause -> handler.report("websocket", cause);
+            var validHttp = new ValidHttpOnly(onRefusal);
+            pipeline.addLast(validHttp.newCodec(), validHttp, new HttpObjectAggregator(/* maxContentLength= */ 0));
             if (!hasSecurityFile) {
                 pipeline.addLast(new LocalPagesOnly(
                         () -> handler.report("origin", "only pages from localhost may connect; set security.file")));
             }
-            pipeline.addLast(new MqttOverWebSocket(
-                    listeners.path(),
-                    () -> handler.report(
-                            "websocket", "this port expects a WebSocket handshake for " + listeners.path())));
+            pipeline.addLast(new MqttOverWebSocket(listeners.path(), onRefusal));
         }
 
         // These handlers turn the stream of bytes into valid packets.

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.listener;
 import static io.hereabouts.bridge.listener.InvalidPacketException.protocolError;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.model.text.Excerpt;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +12,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Performs the WebSocket handshake, and then converts between binary frames and a stream of bytes (MQTT 5.0 §6). A
@@ -36,10 +39,11 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
      */
     static final int MAX_FRAME_BYTES = 2 * EdgeConfig.MAX_PACKET;
 
-    private final Runnable onRefusal;
+    private final String path;
+    private final Consumer<String> onRefusal;
 
-    /** @param onRefusal runs if the handshake is invalid, or has another path */
-    MqttOverWebSocket(String path, Runnable onRefusal) {
+    /** @param onRefusal receives the cause if the handshake is invalid, or has another path */
+    MqttOverWebSocket(String path, Consumer<String> onRefusal) {
         super(WebSocketServerProtocolConfig.newBuilder()
                 .websocketPath(path)
                 // The URL may have a query.
@@ -50,15 +54,17 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
                 // The decoder's Close frame would bypass this handler, which would then send a second one.
                 .closeOnProtocolViolation(false)
                 .build());
+        this.path = path;
         this.onRefusal = onRefusal;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-        if (message instanceof HttpRequest) {
-            // The handshake has not taken the request, because it has another path.
+        if (message instanceof HttpRequest request) {
+            // The handshake has not taken the request, because it has another path. A query may hold a token.
+            String sent = Excerpt.of(new QueryStringDecoder(request.uri()).rawPath(), /* maxLength= */ 80);
             ReferenceCountUtil.release(message);
-            onRefusal.run();
+            onRefusal.accept("this port expects a WebSocket handshake for " + path + ", but the path is " + sent);
             ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NOT_FOUND))
                     .addListener(ChannelFutureListener.CLOSE);
         } else {
@@ -85,7 +91,7 @@ final class MqttOverWebSocket extends WebSocketServerProtocolHandler {
             write(ctx, new CloseWebSocketFrame(violation.closeStatus()), ctx.newPromise());
             ctx.flush();
         } else if (cause instanceof WebSocketHandshakeException) {
-            onRefusal.run();
+            onRefusal.accept("the WebSocket handshake is invalid: " + cause.getMessage());
         }
         super.exceptionCaught(ctx, cause);
     }

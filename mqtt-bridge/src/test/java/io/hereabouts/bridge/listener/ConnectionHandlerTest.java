@@ -236,10 +236,45 @@ class ConnectionHandlerTest {
         assertThat(edge.refusals).isEmpty();
     }
 
-    @Test
-    void shouldReportAWebSocketHandshakeWithAnotherPath() {
-        edge.open(MqttListener.WEBSOCKET).send(ClientBytes.ascii("GET /ws HTTP/1.1\r\n\r\n"));
+    @ParameterizedTest
+    @CsvSource({"1, 8200, 1", "1, 60000, 1", "8200, 1, 1", "1, 1, 194"})
+    void shouldAcceptAWebSocketHandshakeWithCookiesAndAToken(int tokenBytes, int cookieBytes, int cookies) {
+        ScriptedConnection client = edge.open(MqttListener.WEBSOCKET)
+                .send(upgrade("/mqtt", tokenBytes, cookieBytes, cookies))
+                .send(ClientBytes.binaryFrame(connect("c")));
 
+        assertThat(client.events()).containsExactly("CONNECT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/ws, 1, 1, 1, 404, handshake for /mqtt, but the path is /ws",
+        "/mqtt, 66000, 1, 1, 414, line is larger, than 65536 bytes.",
+        "/mqtt, 1, 66000, 1, 431, header is larger, than 65536 bytes.",
+        "/mqtt, 1, 1, 195, 431, more than 200, header fields",
+        "/mqtt HTTP/0 x, 1, 1, 1, 400, WebSocket handshake, not valid HTTP"
+    })
+    void shouldReportWhyAWebSocketHandshakeIsRefused(
+            String path, int tokenBytes, int cookieBytes, int cookies, int status, String cause, String end) {
+        ScriptedConnection client =
+                edge.open(MqttListener.WEBSOCKET).send(upgrade(path, tokenBytes, cookieBytes, cookies));
+
+        assertThat(client.socket.output()).asString(US_ASCII).startsWith("HTTP/1.1 " + status);
         assertThat(edge.refusals).containsExactly("websocket");
+        assertThat(edge.refusalDetails.get(0)).contains(cause).endsWith(end);
+    }
+
+    @Test
+    void shouldReportWhatAWebSocketHandshakeLacks() {
+        edge.open(MqttListener.WEBSOCKET)
+                .send(ascii(new String(UPGRADE, US_ASCII).replace("Connection: Upgrade", "Connection: close")));
+
+        assertThat(edge.refusalDetails).singleElement().asString().contains("Connection", "Upgrade");
+    }
+
+    private static byte[] upgrade(String path, int tokenBytes, int cookieBytes, int cookies) {
+        return ascii(new String(UPGRADE, US_ASCII)
+                .replace("/mqtt", path + "?token=" + "t".repeat(tokenBytes))
+                .replace("Host:", ("Cookie: " + "c".repeat(cookieBytes) + "\r\n").repeat(cookies) + "Host:"));
     }
 }

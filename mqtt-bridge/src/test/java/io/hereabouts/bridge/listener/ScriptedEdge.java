@@ -33,6 +33,7 @@ final class ScriptedEdge implements AutoCloseable {
     private static final int BUFFER_BYTES = 32 << 20;
 
     final List<String> refusals = new ArrayList<>();
+    final List<String> refusalDetails = new ArrayList<>();
     final Backpressure backpressure = new Backpressure(EdgeId.of("e"), "run", BUFFER_BYTES, () -> false, () -> 0);
 
     private final UnpooledByteBufAllocator allocator;
@@ -53,7 +54,10 @@ final class ScriptedEdge implements AutoCloseable {
                 PUBLISH_TIMEOUT,
                 ScriptedEdge::tlsWithoutKeys,
                 () -> Instant.EPOCH,
-                (sender, reason, detail) -> refusals.add(reason),
+                (sender, reason, detail) -> {
+                    refusals.add(reason);
+                    refusalDetails.add(detail);
+                },
                 (packet, transport) -> connections.forEach(each -> each.connectedIfOwn(packet, transport)));
     }
 
