@@ -32,10 +32,14 @@ public final class Expiry {
     }
 
     /**
-     * Returns the Message Expiry Interval of a message that is sent now, in seconds, rounded up and at least 1. The
-     * result is capped at MQTT's maximum, because the clock of the publisher's edge may be ahead.
+     * Returns the Message Expiry Interval of a message that is sent now, in seconds, rounded up. The result never
+     * exceeds the publication's interval, although the clock may have been set back, or may be behind the clock of the
+     * publisher's edge.
      */
-    static long interval(long expiresAt, long now) {
-        return Math.min(LONGEST_SECONDS, Math.max(1, (expiresAt - now + 999) / 1_000));
+    static long interval(Publication publication, long expiresAt, long now) {
+        Long original = publication.getMessageExpiryInterval();
+        // A negative interval is not the publisher's. It makes up for the clock of a field edge; see UplinkProtocol.
+        long longest = original == null || original < 0 ? LONGEST_SECONDS : Math.min(LONGEST_SECONDS, original);
+        return Math.min(longest, Math.max(1, (expiresAt - now + 999) / 1_000));
     }
 }

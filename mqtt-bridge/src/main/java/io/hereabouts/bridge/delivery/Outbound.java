@@ -55,11 +55,11 @@ public sealed interface Outbound {
                             && message.publication().getRetain());
         }
 
-        /** Returns the remaining Message Expiry Interval in seconds, at least 1; empty if the message never expires. */
+        /** Returns the remaining Message Expiry Interval in seconds; empty if the message never expires. */
         public OptionalLong expiryInterval(long now) {
             return expiresAt == Long.MAX_VALUE
                     ? OptionalLong.empty()
-                    : OptionalLong.of(Expiry.interval(expiresAt, now));
+                    : OptionalLong.of(Expiry.interval(message.publication(), expiresAt, now));
         }
 
         /**

@@ -72,8 +72,16 @@ public final class UplinkProtocol {
         // The fields are changed in place, because Avro's builder would copy the payload.
         publication.put("publicationId", publicationId(relayed, publication));
         publication.put("userProperties", RelayedProperties.withoutForged(publication, isFromUplink(relayed), names));
-        publication.put(
-                "messageExpiryInterval", remaining == null ? null : Math.floorDiv(age + remaining + 999, 1_000L));
+        publication.put("messageExpiryInterval", remaining == null ? null : toSeconds(age + remaining, publication));
         return EventTimeProperty.ifLate(publication, receivedAt, names);
+    }
+
+    /**
+     * Rounds a recomputed Message Expiry Interval down, so that subscribers never get more than the publisher has sent.
+     * The publication keeps its interval if that differs by less than a second.
+     */
+    private static long toSeconds(long millis, Publication publication) {
+        Long sent = publication.getMessageExpiryInterval();
+        return sent != null && Math.abs(millis - sent * 1_000) < 1_000 ? sent : Math.floorDiv(millis, 1_000L);
     }
 }

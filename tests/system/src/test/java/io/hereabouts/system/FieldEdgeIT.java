@@ -764,7 +764,7 @@ class FieldEdgeIT {
             awaitPayloads(subscriber, numbered("", 10));
             assertThat(subscriber.received()).allSatisfy(each -> assertThat(
                             each.getMessageExpiryInterval().orElseThrow())
-                    .isBetween(50L, 103L));
+                    .isBetween(50L, 100L));
         }
         awaitPayloads(stack.subscriber(west, topic), "9");
         stack.client(west, "depot")
