@@ -38,6 +38,12 @@ class MqttJsDefaultsIT {
         assertThat(run("resubscribe.js", protocolLevel, 2_200)).isEqualTo("received on 2200 topics");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void shouldDeliverALoopOfPublishCallsBeyondTheReceiveMaximum(int protocolLevel) throws Exception {
+        assertThat(run("burst.js", protocolLevel, 2_000)).isEqualTo("received 2000 messages");
+    }
+
     /** Runs a script, asserts that it succeeds, and returns its output. */
     private String run(String script, int protocolLevel, int count) throws Exception {
         Process node = new ProcessBuilder(
