@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +145,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     }
 
     /** Stores changed rules, and then deletes what has expired by these rules, in short transactions. */
-    private void maintain() throws HistoryException {
+    private void maintain() throws HistoryException, InterruptedException {
         List<HistoryRule> wanted =
                 Stream.concat(currentRules().stream(), Stream.of(eventsRule)).toList();
         Instant now = Instant.now();
@@ -154,9 +155,12 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         database.write(sql -> Recording.replaceAll(sql, wanted));
         storedRules = wanted;
         nextExpiry = MONOTONIC.instant().plus(EXPIRY_INTERVAL);
-        Duration keepErasures = config.topics().retention().plusDays(config.keepEventsDays());
-        database.write(sql -> Erasures.expire(sql, now.minus(keepErasures)));
         deleteExpired(database, now);
+        TopicCatalogue current = config.topics().at(generations.now().current());
+        Duration inKafka = Collections.max(List.of(
+                TopicAdmin.retentionOf(admin, current.publications(), current.retention()),
+                TopicAdmin.retentionOf(admin, current.events(), current.retention())));
+        database.write(sql -> Erasures.expire(sql, now.minus(inKafka.plusDays(config.keepEventsDays()))));
     }
 
     private void limitSize() throws HistoryException {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.history.BatchWriter.Available;
 import io.hereabouts.history.BatchWriter.Progress;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import java.time.Duration;
@@ -184,7 +185,12 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         Map<TopicPartition, ListOffsetsResultInfo> starts = list(OffsetSpec.earliest());
         // Beyond its retention, Kafka keeps the records of some partitions longer than those of others.
         boolean hasDeleted = starts.values().stream().anyMatch(start -> start.offset() > 0);
-        long guaranteed = hasDeleted ? now - config.topics().retention().toMillis() : 0;
+        long guaranteed = hasDeleted
+                ? now
+                        - TopicAdmin.retentionOf(
+                                        admin, topic.name(), config.topics().retention())
+                                .toMillis()
+                : 0;
         Map<Integer, Available> available = new HashMap<>();
         list(OffsetSpec.latest()).forEach((partition, end) -> {
             long first = requireNonNull(firsts.get(partition)).timestamp();

@@ -58,6 +58,14 @@ public interface DeliveryLog {
      */
     CompletableFuture<Long> cut(EdgeId edge);
 
+    /**
+     * Returns whether the log is known to begin after a record, without waiting for Kafka. The answer can be false for
+     * some seconds after the deletion, and the first time that a log of another edge is asked about.
+     */
+    default boolean hasDeleted(RecordRef ref) {
+        return false;
+    }
+
     /** Tries to delete the edge's deliveries before an offset. A failure is ignored. */
     void deleteBefore(EdgeId edge, long offset);
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private static final int LOOKUP_READERS = 4;
 
     private static final Duration CACHE_LIFETIME = Duration.ofMinutes(2);
+    private static final Duration START_OFFSET_LIFETIME = Duration.ofSeconds(10);
 
     private final EdgeConfig config;
     private final EdgeLoop loop;
@@ -57,6 +59,9 @@ public final class KafkaDeliveryLog implements DeliveryLog {
     private final List<LogReader> lookups = new ArrayList<>();
     private final RecordCache cache = new RecordCache(HeapPlan.CACHED_RECORDS.bytes());
     private final Cuts cuts;
+
+    /** The log start offsets of this edge's deliveries, and of the logs that {@link #hasDeleted} was asked about. */
+    private final Map<TopicPartition, Long> startOffsets = new ConcurrentHashMap<>();
 
     public KafkaDeliveryLog(
             EdgeLifecycle lifecycle,
@@ -83,6 +88,24 @@ public final class KafkaDeliveryLog implements DeliveryLog {
             lookups.add(new LogReader(lifecycle, loop, lookup, cache::add));
         }
         loop.every(CACHE_LIFETIME, cache::clear);
+        loop.every(START_OFFSET_LIFETIME, this::fetchStartOffsets);
+    }
+
+    private void fetchStartOffsets() {
+        startOffsets.putIfAbsent(of(config.edge()), 0L);
+        var options = new ListOffsetsOptions().timeoutMs((int) START_OFFSET_LIFETIME.toMillis());
+        for (TopicPartition log : startOffsets.keySet()) {
+            // A failure removes the entry, because the Kafka topic of another edge may be gone.
+            var unused = admin.listOffsets(Map.of(log, OffsetSpec.earliest()), options)
+                    .partitionResult(log)
+                    .whenComplete((start, failure) ->
+                            startOffsets.compute(log, (same, before) -> failure == null ? start.offset() : null));
+        }
+    }
+
+    @Override
+    public boolean hasDeleted(RecordRef ref) {
+        return ref.offset() < startOffsets.computeIfAbsent(ref.log(), first -> 0L);
     }
 
     /**

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -52,17 +51,11 @@ final class MessageLoader {
     private record Request(RecordRef ref, CompletableFuture<Optional<Message>> result) {}
 
     private final DeliveryLog logs;
-    private final LongSupplier retainedSince;
 
     /** The unanswered requests, by range and offset. A range has an entry only while a read is under way. */
     private final Map<Range, NavigableMap<Long, List<Request>>> wanted = new HashMap<>();
 
-    /**
-     * @param retainedSince supplies the time before which Kafka's retention deletes deliveries. A parked message from
-     *     before that time counts as deleted, although its record is newer.
-     */
-    MessageLoader(DeliveryLog logs, LongSupplier retainedSince) {
-        this.retainedSince = retainedSince;
+    MessageLoader(DeliveryLog logs) {
         this.logs = logs;
     }
 
@@ -131,14 +124,10 @@ final class MessageLoader {
         Optional<Message> message =
                 record == null ? Optional.empty() : decode(requests.get(0).ref().log(), record);
         for (Request request : requests) {
-            boolean isSame = record != null && isRecordOf(request.ref(), record);
+            boolean isSame = record != null
+                    && ParkedRecords.firstAppendedAt(record) == request.ref().appendedAt();
             request.result().complete(isSame ? message : Optional.empty());
         }
-    }
-
-    private boolean isRecordOf(RecordRef ref, ConsumerRecord<byte[], byte[]> record) {
-        return ParkedRecords.firstAppendedAt(record) == ref.appendedAt()
-                && (!ParkedRecords.isParked(record) || ref.appendedAt() >= retainedSince.getAsLong());
     }
 
     /** Decodes a delivery or a retained publication. */

@@ -120,10 +120,9 @@ public final class Outboxes {
         this.maxInFlight = config.tuning().window();
         this.payloads = new SharedBudget(config.bufferBytes());
         this.queues = new SharedBudget(config.bufferBytes());
-        this.limits = new QueueLimits(config, queues);
+        this.limits = new QueueLimits(config, queues, logs);
         this.packets = new PublishPackets(fanOut, config.names(), metrics);
-        this.loader = new MessageLoader(
-                logs, () -> clock.millis() - config.topics().deliveryRetention().toMillis());
+        this.loader = new MessageLoader(logs);
         this.orphans = new OrphanedCopies(this, shared, loader, queues, metrics);
     }
 

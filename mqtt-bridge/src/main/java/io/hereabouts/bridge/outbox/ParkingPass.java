@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * One pass of {@link Parking} over the outboxes of an edge, in small steps. A message is first appended to the edge's
  * deliveries, then the queued copies are pointed to the new record, and then their sessions are stored. The stored
  * cursors keep the originals from being deleted until then, so a crash at any step loses nothing. A copy keeps its
- * place in the queue, its packet id, its expiry and its age.
+ * place in the queue, its packet id and its expiry.
  *
  * <p>The copies are redirected only after a whole interval between two calls of {@link #resume}. Otherwise a power cut
  * could lose an old message, because Kafka has not yet flushed the new record to disk. Owned by the edge loop.
@@ -37,7 +37,7 @@ final class ParkingPass {
     /** The number of messages that are appended before their copies are redirected. It bounds the memory of a pass. */
     private static final int MESSAGES_PER_BATCH = 100_000;
 
-    /** The value in {@link #newOffsets} for a message that is too old, or that Kafka no longer has. */
+    /** The value in {@link #newOffsets} for a message that Kafka no longer has. */
     private static final long MISSING = -1;
 
     private final Outboxes outboxes;

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.outbox;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.HeapPlan;
+import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.runtime.SharedBudget;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -28,19 +29,19 @@ final class QueueLimits {
     private final SharedBudget budget;
     private final int maxMessages;
     private final long maxQos0Bytes;
-    private final long retentionMillis;
+    private final DeliveryLog logs;
     private final boolean discardsOldest;
     private final LongestQueues longestQueues = new LongestQueues();
 
     /**
      * @param budget the memory for the queues of QoS 1 and 2, without their payloads
      */
-    QueueLimits(EdgeConfig config, SharedBudget budget) {
+    QueueLimits(EdgeConfig config, SharedBudget budget, DeliveryLog logs) {
         StackSettings.Edge settings = config.edgeSettings();
         this.budget = budget;
         this.maxMessages = settings.queueMessages().orElse(Integer.MAX_VALUE);
         this.maxQos0Bytes = settings.queueBytes();
-        this.retentionMillis = config.topics().deliveryRetention().toMillis();
+        this.logs = logs;
         this.discardsOldest = settings.queueStrategy() == StackSettings.QueueStrategy.DISCARD_OLDEST;
     }
 
@@ -135,6 +136,6 @@ final class QueueLimits {
         if (copy.ref.expiresAt() <= now) {
             return DropReason.EXPIRED;
         }
-        return now - copy.ref.appendedAt() > retentionMillis ? DropReason.RETENTION : null;
+        return logs.hasDeleted(copy.ref) ? DropReason.RETENTION : null;
     }
 }

@@ -125,6 +125,11 @@ public final class ScriptedLog implements DeliveryLog {
     }
 
     @Override
+    public boolean hasDeleted(RecordRef ref) {
+        return records(ref.log()).floorKey(ref.offset()) == null;
+    }
+
+    @Override
     public void deleteBefore(EdgeId edge, long offset) {
         records(of(edge)).headMap(offset).clear();
     }

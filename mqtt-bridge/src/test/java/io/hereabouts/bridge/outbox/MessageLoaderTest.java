@@ -21,7 +21,7 @@ class MessageLoaderTest {
     private static final EdgeId EDGE = EdgeId.of("e");
 
     private final ScriptedLog log = new ScriptedLog();
-    private final MessageLoader loader = new MessageLoader(log, () -> 0);
+    private final MessageLoader loader = new MessageLoader(log);
     private final List<RecordRef> refs = IntStream.range(0, 1_000)
             .mapToObj(i ->
                     log.append(EDGE, i, ScriptedLog.publication("m" + i, 1, 0)).ref())

@@ -18,6 +18,7 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -204,6 +205,22 @@ class OutboxTest {
         assertThat(link.take()).containsExactly(first, second);
         assertThat(edge.dropped(DropReason.CLIENT_QUEUE_FULL)).isEqualTo(2);
         assertThat(edge.dropped(DropReason.OFFLINE)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, old", "1, new"})
+    void shouldPreferANewCopyToAnOldOneOnlyIfKafkaHasDeletedThat(long startOffset, String kept) {
+        configure(config -> config.set("edge.queue-messages", 1).set("edge.queue-strategy", "discard-new"));
+        offer(1, "old");
+        edge.now = Duration.ofDays(8).toMillis();
+        edge.log.deleteBefore(OutboxFixture.EDGE, startOffset);
+        offer(1, "new");
+
+        connect(10);
+        edge.log.answer();
+
+        assertThat(link.take()).containsExactly(kept);
+        assertThat(edge.dropped(DropReason.RETENTION)).isEqualTo(startOffset);
     }
 
     @Test

@@ -732,9 +732,8 @@ class HandOverSimulationTest {
                 .anyMatch(record -> Arrays.equals(record.key(), key)));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 8})
-    void shouldParkABroadcastOnceAndKeepItsAge(int days) {
+    @Test
+    void shouldParkABroadcastOnceAndDeliverItAsLongAsKafkaHasIt() {
         startParking(1);
         for (String id : List.of("a", "b", "c")) {
             queueWhileOffline(
@@ -751,10 +750,10 @@ class HandOverSimulationTest {
             assertThat(kafka.parked).isEqualTo(pass);
         }
 
-        kafka.now += Duration.ofDays(days - 4).toMillis();
+        kafka.now += Duration.ofDays(4).toMillis();
         settle();
 
-        assertThat(clients).allSatisfy(client -> assertThat(client.received).hasSize(days < 7 ? 1 : 0));
+        assertThat(clients).allSatisfy(client -> assertThat(client.received).hasSize(1));
     }
 
     @Test

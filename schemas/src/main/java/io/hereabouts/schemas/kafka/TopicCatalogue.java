@@ -22,7 +22,8 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param generation the generation of {@code publications} and {@code filters} to which this instance refers
  * @param entityPartitions the partition count of {@code entities}, {@code state} and {@code events}; at least 1
  * @param replicationFactor at least 1
- * @param retention how long Kafka keeps publications. Deliveries are kept longer; see {@link #deliveryRetention}.
+ * @param retention the retention with which Kafka topics are created or changed; deliveries get seven times as long.
+ *     A running process must ask Kafka instead, because the retention of a Kafka topic can change at any time.
  */
 public record TopicCatalogue(
         String prefix, Generation generation, int entityPartitions, short replicationFactor, Duration retention) {
@@ -418,11 +419,6 @@ public record TopicCatalogue(
                 : wrong;
     }
 
-    /** Returns how long Kafka keeps deliveries, which limits how long a message can wait for an offline session. */
-    public Duration deliveryRetention() {
-        return retention.multipliedBy(DELIVERY_RETENTION_FACTOR);
-    }
-
     public TopicSpec deliveriesOf(EdgeId edge) {
         return new TopicSpec(
                 deliveries(edge),
@@ -431,7 +427,7 @@ public record TopicCatalogue(
                         TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                         String.valueOf(MAX_DELIVERY_BATCH_BYTES),
                         TopicConfig.RETENTION_MS_CONFIG,
-                        String.valueOf(deliveryRetention().toMillis()),
+                        String.valueOf(retention.toMillis() * DELIVERY_RETENTION_FACTOR),
                         // Segments are smaller than the default because Kafka frees disk space only in whole segments.
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         "134217728")));

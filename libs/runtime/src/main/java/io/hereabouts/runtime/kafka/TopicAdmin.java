@@ -33,6 +33,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -304,6 +305,26 @@ public final class TopicAdmin implements AutoCloseable {
                 .filter(entry -> entry.value() != null)
                 .forEach(entry -> settings.put(entry.name(), entry.value()));
         return settings;
+    }
+
+    /**
+     * Returns the current {@code retention.ms} of a Kafka topic. An unlimited retention counts as the time since 1970.
+     *
+     * @param ifHidden the result if the caller lacks the ACL DescribeConfigs
+     * @throws KafkaException if Kafka does not answer
+     */
+    public static Duration retentionOf(Admin admin, String topic, Duration ifHidden) throws InterruptedException {
+        try {
+            String found = settingsOf(admin, topic).get(TopicConfig.RETENTION_MS_CONFIG);
+            long millis = found == null ? ifHidden.toMillis() : Long.parseLong(found);
+            long sinceEpoch = System.currentTimeMillis();
+            return Duration.ofMillis(millis < 0 ? sinceEpoch : Math.min(millis, sinceEpoch));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                return ifHidden;
+            }
+            throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
+        }
     }
 
     public Optional<Integer> partitionsOf(String topic) throws InterruptedException, ExecutionException {

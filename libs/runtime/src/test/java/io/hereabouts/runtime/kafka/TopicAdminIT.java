@@ -74,6 +74,8 @@ class TopicAdminIT {
             await().untilAsserted(() -> assertThat(TopicAdmin.settingsOf(admin, day.publications()))
                     .containsEntry("retention.ms", "3600000")
                     .containsEntry("segment.ms", "900000"));
+            assertThat(TopicAdmin.retentionOf(admin, day.publications(), day.retention()))
+                    .isEqualTo(hour.retention());
 
             topics.applyRetention(day.ofGeneration(), /* mayShorten= */ false);
             assertThat(topics.check(day.ofGeneration())).isEmpty();
