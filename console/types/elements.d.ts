@@ -76,6 +76,7 @@ interface Controls {
     'now-silent': HTMLInputElement;
     previous: HTMLButtonElement;
     qos: HTMLSelectElement;
+    'retained-filter': HTMLInputElement;
     'rules-search': HTMLInputElement;
     search: HTMLInputElement;
     topic: HTMLInputElement;

@@ -16,6 +16,7 @@ import io.hereabouts.cli.edges.ClientsCommand;
 import io.hereabouts.cli.edges.DevicesCommand;
 import io.hereabouts.cli.edges.EdgesCommand;
 import io.hereabouts.cli.edges.ExplainCommand;
+import io.hereabouts.cli.edges.RetainedCommand;
 import io.hereabouts.cli.replay.ReplayCommand;
 import io.hereabouts.cli.run.ComponentCommand;
 import io.hereabouts.cli.run.DemoCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             DoctorCommand.class,
             ExplainCommand.class,
             ClientsCommand.class,
+            RetainedCommand.class,
             EdgesCommand.class,
             ComponentCommand.Router.class,
             ComponentCommand.Resolver.class,

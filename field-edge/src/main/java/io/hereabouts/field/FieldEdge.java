@@ -153,7 +153,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 edgeMetrics,
                 JournalSink.BUFFER_BYTES,
                 () -> space.full().isPresent());
-        var sink = new JournalSink(thread, journal, space, log, backpressure);
+        var sink = new JournalSink(thread, journal, space, log, backpressure, retained);
         var publishing = new Publishing(
                 lifecycle,
                 edgeConfig,

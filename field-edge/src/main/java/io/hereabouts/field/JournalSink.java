@@ -11,6 +11,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,16 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, Pub
     private final JournalSpace space;
     private final JournalLog log;
     private final Backpressure backpressure;
+    private final RetainedMessages retained;
 
     JournalSink(
-            JournalThread thread, FieldJournal journal, JournalSpace space, JournalLog log, Backpressure backpressure) {
+            JournalThread thread,
+            FieldJournal journal,
+            JournalSpace space,
+            JournalLog log,
+            Backpressure backpressure,
+            RetainedMessages retained) {
+        this.retained = retained;
         this.thread = thread;
         this.journal = journal;
         this.space = space;
@@ -75,6 +83,16 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, Pub
     @Override
     public SharedBudget retainedMemory() {
         return journal.retainedMemory;
+    }
+
+    @Override
+    public NavigableSet<RetainedKey> retainedKeys() {
+        return retained.keys();
+    }
+
+    @Override
+    public Optional<Publication> retainedMessage(RetainedKey key) {
+        return retained.get(key);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.ParsedRow;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -24,7 +25,9 @@ import io.hereabouts.schemas.subscription.Subscription;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +122,16 @@ final class RetainedMessages implements RetainedSource {
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
     }
 
+    /** Returns a sorted view of the keys. Thread-safe. */
+    NavigableSet<RetainedKey> keys() {
+        return byKey.keys();
+    }
+
+    /** Returns the retained message with this key. Thread-safe. */
+    Optional<Publication> get(RetainedKey key) {
+        return Optional.ofNullable(byKey.get(key)).map(found -> found.message().publication());
+    }
+
     private static RetainedKey key(ParsedRow parsed) {
         return new RetainedKey(parsed.publication().getTopic(), parsed.relayed().getKey());
     }
@@ -128,8 +141,8 @@ final class RetainedMessages implements RetainedSource {
      * caller must call {@link Outboxes#flush} afterwards.
      */
     void put(ParsedRow parsed, Routed routed) {
-        byKey.remove(key(parsed));
         if (!parsed.publication().getPayload().hasRemaining()) {
+            byKey.remove(key(parsed));
             return;
         }
         byKey.put(key(parsed), new Retained(parsed, routed));

@@ -3,6 +3,7 @@ package io.hereabouts.bridge;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.admin.EdgeRoutes;
+import io.hereabouts.bridge.admin.RetainedRoutes;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.devices.Devices;
@@ -26,7 +27,9 @@ import io.hereabouts.bridge.session.SessionStore;
 import io.hereabouts.bridge.session.Sessions;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionService;
+import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.bridge.will.WillWriter;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,7 +88,8 @@ public final class Broker {
                 subscribers.outboxes()::sendUnstored);
         var authorizer = new SessionAuthorizer(
                 config, MONOTONIC, metrics, security, subscribers.clients, subscribers.subscriptions);
-        var wills = new WillWriter(lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill);
+        var wills = new WillWriter(
+                lifecycle.fencing(), config, loop, metrics, publishing, security::mayPublishWill, this::replacedBy);
         var sessionHandling = new Sessions(
                 config,
                 loop,
@@ -129,6 +133,16 @@ public final class Broker {
                 new AccessChecks(security, subscribers.clients));
     }
 
+    private List<RetainedKey> replacedBy(ClientWill will) {
+        return publishing
+                .clearing()
+                .replacedBy(
+                        new RetainedKey(will.publication().getTopic(), will.key()),
+                        !will.publication().getPayload().hasRemaining(),
+                        devices.scopeOf(will),
+                        security.grantsOf(will));
+    }
+
     public SessionService sessions() {
         return sessions;
     }
@@ -156,6 +170,7 @@ public final class Broker {
                 clients,
                 devices.unrecognized(),
                 devices.problems(),
+                new RetainedRoutes(publishing, loop.clock()),
                 fieldEdges);
     }
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints for operators: {@code /api/edges}, {@code /api/clients}, {@code /api/subscriptions},
- * {@code /api/devices} and {@code /api/explain}. It finds the running edges by their leases in Kafka, and calls their
- * HTTP routes with the caller's credentials. Thread-safe.
+ * {@code /api/retained}, {@code /api/devices} and {@code /api/explain}. It finds the running edges by their leases in
+ * Kafka, and calls their HTTP routes with the caller's credentials. Thread-safe.
  */
 public final class OperationsApi implements AutoCloseable {
 
@@ -93,6 +93,15 @@ public final class OperationsApi implements AutoCloseable {
             edges(request).endSession(request.http().pathParam("id"));
             return null;
         });
+        routes.add(GET, "/api/retained", ADMINISTER, request -> {
+            String filter = request.query("filter");
+            return edges(request).retained(filter.isEmpty() ? "#" : filter, request.paging());
+        });
+        routes.add(
+                DELETE,
+                "/api/retained",
+                ADMINISTER,
+                request -> Map.of("cleared", edges(request).clearRetained(request.query("filter"))));
         routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
         new DevicesApi(this::edges, Clock.systemUTC()).addTo(routes);
     }

@@ -163,6 +163,38 @@ public final class Edges {
         return new Pruning.Result(sessions, unreachable);
     }
 
+    /** Lists the retained messages that match a topic filter. Every edge has all of them, so one edge is asked. */
+    public RetainedInfo.Listing retained(String filter, Paging paging) {
+        return askAny("GET", "/retained", paged(Map.of("filter", filter), paging.after(), paging.limit()))
+                .as(new TypeReference<>() {});
+    }
+
+    /** Clears the retained messages that match a topic filter, in batches, and returns their number. */
+    public long clearRetained(String filter) {
+        long cleared = 0;
+        String next = "";
+        while (next != null) {
+            RetainedInfo.Cleared batch = askAny("DELETE", "/retained", Map.of("filter", filter, "after", next))
+                    .as(new TypeReference<>() {});
+            cleared += batch.messages();
+            next = batch.next();
+        }
+        return cleared;
+    }
+
+    /** Returns the answer of the first edge that carries the request out or refuses it. */
+    private Answer askAny(String method, String path, Map<String, String> query) {
+        StringBuilder failures = new StringBuilder(edges.isEmpty() ? "no edge is running" : "the request has failed");
+        for (EdgeClient edge : edges) {
+            Answer answer = edge.send(method, path, query, authorization).join();
+            if (answer.isOk() || answer.isRefusal()) {
+                return answer;
+            }
+            failures.append("; edge ").append(edge.name()).append(": ").append(answer.body());
+        }
+        throw new HttpStatusException(502, failures.toString());
+    }
+
     private void change(String method, String path, String client) {
         find(client, Map.of())
                 .edge()

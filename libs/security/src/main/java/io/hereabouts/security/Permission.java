@@ -17,8 +17,8 @@ public enum Permission {
     /** Allows reading the recorded locations, payloads, visits and events of the role's readable entities. */
     READ_HISTORY,
     /**
-     * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, and reading
-     * and changing the rules.
+     * Allows inspecting edges, routers and clients, disconnecting clients, ending sessions, deleting state, listing
+     * and clearing retained messages, and reading and changing the rules.
      */
     ADMINISTER;
 

@@ -71,6 +71,7 @@ public final class EdgeRoutes {
     private final ClientReports clients;
     private final UnrecognizedMessages unrecognized;
     private final RuleProblems ruleProblems;
+    private final RetainedRoutes retained;
     private final Optional<FieldEdges> fieldEdges;
 
     /** The limit on concurrent requests, which keeps some threads of the endpoint free for health checks. */
@@ -85,6 +86,7 @@ public final class EdgeRoutes {
             ClientReports clients,
             UnrecognizedMessages unrecognized,
             RuleProblems ruleProblems,
+            RetainedRoutes retained,
             Optional<FieldEdges> fieldEdges) {
         this.health = health;
         this.metrics = metrics;
@@ -96,6 +98,7 @@ public final class EdgeRoutes {
         this.clients = clients;
         this.unrecognized = unrecognized;
         this.ruleProblems = ruleProblems;
+        this.retained = retained;
         this.fieldEdges = fieldEdges;
     }
 
@@ -117,6 +120,8 @@ public final class EdgeRoutes {
         endpoint.serve(
                 "GET", "/subscriptions", List.of("edge", "client", "limit", "after"), route(this::subscriptions));
         endpoint.serve("GET", "/devices/unrecognized", List.of("edge"), route((caller, query) -> unrecognized(caller)));
+        endpoint.serve("GET", "/retained", List.of("edge", "filter", "limit", "after"), route(retained::list));
+        endpoint.serve("DELETE", "/retained", List.of("edge", "filter", "after"), route(retained::clear));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(
                 "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));

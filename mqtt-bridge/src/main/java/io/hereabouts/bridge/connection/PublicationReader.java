@@ -9,6 +9,7 @@ import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.publish.RetainedScope;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.will.ClientWill;
@@ -25,13 +26,16 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +52,15 @@ final class PublicationReader {
      * @param key the message's key in the Kafka topic {@code publications}
      * @param ofRule what the message's device rule has read
      * @param isReplayed whether the message is marked as replayed history
+     * @param scope the retained messages that the message replaces or clears
      */
-    record Authorized(Client client, ApplicationMessage message, String key, Metadata ofRule, boolean isReplayed) {
+    record Authorized(
+            Client client,
+            ApplicationMessage message,
+            String key,
+            Metadata ofRule,
+            boolean isReplayed,
+            RetainedScope scope) {
 
         /**
          * Returns whether the message describes the publishing client as it is now, and not an entity or history. A
@@ -116,23 +127,50 @@ final class PublicationReader {
                 && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
-        return authorize(client, message, ofRule);
+        return authorize(client, message, ofRule, rule != null && rule.isEntityOfTopic());
     }
 
     /** Authorizes a message with a valid topic name, whose rule has been evaluated already. */
     Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule) throws RefusedException {
+        return authorize(client, message, ofRule, /* isEntityOfTopic= */ false);
+    }
+
+    private Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule, boolean isEntityOfTopic)
+            throws RefusedException {
         String topic = message.topic();
         List<String> sent = message.properties().values(names.entity());
         countMissing(message, ofRule);
         EntityId entity = sent.isEmpty() ? ofRule.entity() : null;
+        Predicate<Optional<EntityId>> permitted = about -> security.mayPublish(client.acl(), topic, about);
+        boolean isEmpty = !message.payload().hasRemaining();
+        RetainedScope scope = RetainedScope.OWN_ENTITY;
+        if (message.retain() && sent.isEmpty()) {
+            boolean isOfTopic = isEntityOfTopic || (entity == null && (isEmpty || !ofRule.isAboutEntity()));
+            scope = isOfTopic ? RetainedScope.TOPIC_NAME : RetainedScope.ENTITY_OF_RULE;
+            if (isEmpty && entity == null && hasGrantOn(client, topic) && !permitted.test(Optional.empty())) {
+                // The client's grant requires an entity, which no rule can read from an empty payload.
+                entity = publishing.clearing().firstEntity(topic, permitted).orElse(null);
+            }
+        }
         String key = publishing
                 .rules()
-                .keyOf(
-                        client.id(),
-                        topic,
-                        entity == null ? sent : List.of(entity.value()),
-                        about -> security.mayPublish(client.acl(), topic, about));
-        return new Authorized(client, message, key, ofRule, Placement.isReplayed(message.properties(), names));
+                .keyOf(client.id(), topic, entity == null ? sent : List.of(entity.value()), permitted);
+        return new Authorized(client, message, key, ofRule, Placement.isReplayed(message.properties(), names), scope);
+    }
+
+    /** Returns the retained messages with another key that the message replaces or clears, as far as the ACL allows. */
+    List<RetainedKey> replacedBy(Authorized authorized) {
+        ApplicationMessage message = authorized.message();
+        if (!message.retain()) {
+            return List.of();
+        }
+        return publishing
+                .clearing()
+                .replacedBy(
+                        new RetainedKey(message.topic(), authorized.key()),
+                        !message.payload().hasRemaining(),
+                        authorized.scope(),
+                        about -> security.mayPublish(authorized.client().acl(), message.topic(), about));
     }
 
     /** Counts the values that a rule has not found, unless the message has the user property in their place. */

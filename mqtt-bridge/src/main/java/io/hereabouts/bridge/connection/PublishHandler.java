@@ -245,7 +245,9 @@ final class PublishHandler implements PublishIntake {
         }
         Placement own = reader.placement(authorized, area);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
-        CompletableFuture<Void> stored = write.of(publication);
+        var replaced = reader.replacedBy(authorized);
+        CompletableFuture<Void> stored =
+                publishing.clearing().clear(client.chargedUser(), replaced, publication, write.of(publication));
         boolean isEntity = locatesClient && authorized.isAboutEntityOfRule();
         if (own.location() == null || !(isEntity || authorized.isAboutPublisher())) {
             return stored;

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -103,9 +104,12 @@ public final class FanOut {
         List<Recipient> recipients = new ArrayList<>();
         List<Subscription> members = new ArrayList<>();
         int[] candidates = {0};
+        boolean isForFieldEdges = RetainedClearing.isReplacement(publication);
         Consumer<Subscription> test = subscription -> {
             candidates[0]++;
-            if (included.test(subscription) && matches(subscription, message)) {
+            if (included.test(subscription)
+                    && (!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
+                    && matches(subscription, message)) {
                 (subscription.isShared() ? members : unshared).add(subscription);
             }
         };

@@ -1,15 +1,22 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.publish.RetainedScope;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.settings.WatchedFile;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -104,5 +111,30 @@ public final class Devices {
     public void onChange(Runnable listener) {
         stored.ifPresentOrElse(
                 follower -> follower.onChange(listener), () -> file.ifPresent(watched -> watched.onChange(listener)));
+    }
+
+    /**
+     * Returns the scope of a will with RETAIN. A stored will does not say where its entity came from, so the entity
+     * counts as that of a rule if a current rule gives the topic name an entity. Does not read the payload.
+     */
+    public RetainedScope scopeOf(ClientWill will) {
+        Publication message = will.publication();
+        PublishRule.Match rule = current()
+                .match(new DeviceMessage(
+                        message.getTopic(),
+                        message.getPayload().asReadOnlyBuffer(),
+                        message.getPublisher(),
+                        Objects.requireNonNullElse(will.user(), ""),
+                        message.getEventTime()));
+        boolean isOfRule = rule != null && rule.isAboutEntity();
+        if (Keys.isEntity(will.key())) {
+            return isOfRule ? RetainedScope.ENTITY_OF_RULE : RetainedScope.OWN_ENTITY;
+        }
+        return rule != null
+                        && isOfRule
+                        && !rule.isEntityOfTopic()
+                        && message.getPayload().hasRemaining()
+                ? RetainedScope.OWN_ENTITY
+                : RetainedScope.TOPIC_NAME;
     }
 }

@@ -14,6 +14,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.DecodedSize;
 import io.hereabouts.schemas.record.Framing;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -51,6 +52,11 @@ public final class Publishing {
          */
         long growth(@Nullable String user, RetainedKey key, int bytes);
 
+        /** Returns a thread-safe view of the keys in {@link RetainedKey#ORDER}. It lags a little behind the writes. */
+        NavigableSet<RetainedKey> retainedKeys();
+
+        Optional<Publication> retainedMessage(RetainedKey key);
+
         /** Writes and retains a publication, as {@link Publishing#write} describes. */
         CompletableFuture<Void> write(
                 @Nullable String user, int qos, String key, Publication publication, boolean isWill);
@@ -68,6 +74,7 @@ public final class Publishing {
     private final BooleanSupplier kafkaFull;
     private final Sink writer;
     private final RetainedSink retained;
+    private final RetainedClearing clearing;
     private final PublishRules rules;
     private final EntityPoints points;
     private final Backpressure backpressure;
@@ -98,6 +105,7 @@ public final class Publishing {
         this.replayPermits = replayPermits;
         this.writer = writer;
         this.retained = retained;
+        this.clearing = new RetainedClearing(config.edge(), retained, this::writeAndCount);
         this.rules = new PublishRules(config.names().entity(), known);
     }
 
@@ -130,6 +138,14 @@ public final class Publishing {
      */
     public CompletableFuture<Void> replayPermit() {
         return replayPermits.get();
+    }
+
+    public RetainedSink retained() {
+        return retained;
+    }
+
+    public RetainedClearing clearing() {
+        return clearing;
     }
 
     public PublishRules rules() {
@@ -205,13 +221,20 @@ public final class Publishing {
     /** Reserves retained memory while a write is in flight, so that a burst cannot exceed the user's share. */
     private CompletableFuture<Void> reservingRetained(
             @Nullable String user, String key, Publication publication, Supplier<CompletableFuture<Void>> write) {
-        long growth = retainedGrowth(user, key, publication);
-        if (growth == 0) {
+        if (!publication.getRetain()) {
             return write.get();
         }
+        long growth = retainedGrowth(user, key, publication);
         retained.retainedMemory().add(user, growth);
-        return write.get()
-                .whenComplete((done, failure) -> retained.retainedMemory().add(user, -growth));
+        CompletableFuture<Void> stored = write.get();
+        clearing.writing(
+                new RetainedKey(publication.getTopic(), key),
+                !publication.getPayload().hasRemaining(),
+                stored);
+        return growth == 0
+                ? stored
+                : stored.whenComplete(
+                        (done, failure) -> retained.retainedMemory().add(user, -growth));
     }
 
     /**
@@ -225,6 +248,10 @@ public final class Publishing {
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
         return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, /* isWill= */ false));
+    }
+
+    private CompletableFuture<Void> writeAndCount(@Nullable String user, int qos, String key, Publication publication) {
+        return write(user, qos, key, publication).whenComplete((done, failure) -> count(qos, failure == null));
     }
 
     /** Writes a will like {@link #write}, and marks its Kafka record with the {@link WillHeader}. */

@@ -3,17 +3,18 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An index that finds the retained messages whose topic names match a topic filter. The entries are sorted by topic
  * name. A search skips each range of names that cannot match, so it visits as many names as a search in a tree of topic
- * levels would. Unlike such a tree, the index needs no memory for each level. Not thread-safe.
+ * levels would. Unlike such a tree, the index needs no memory for each level. One thread may change and search the
+ * index, while other threads use {@link #keys} and {@link #get}.
  */
 public final class RetainedIndex<V> {
 
@@ -26,8 +27,7 @@ public final class RetainedIndex<V> {
     /** The number of entries that all searches together have visited. Only tests read it. */
     long visited;
 
-    private final NavigableMap<RetainedKey, V> sorted =
-            new TreeMap<>(Comparator.comparing(RetainedKey::topic).thenComparing(RetainedKey::entity));
+    private final NavigableMap<RetainedKey, V> sorted = new ConcurrentSkipListMap<>(RetainedKey.ORDER);
 
     public void put(RetainedKey key, V value) {
         sorted.put(key, value);
@@ -35,6 +35,15 @@ public final class RetainedIndex<V> {
 
     public void remove(RetainedKey key) {
         sorted.remove(key);
+    }
+
+    /** Returns a view of the keys, which the caller must not change. */
+    public NavigableSet<RetainedKey> keys() {
+        return sorted.navigableKeySet();
+    }
+
+    public @Nullable V get(RetainedKey key) {
+        return sorted.get(key);
     }
 
     public int size() {
@@ -57,7 +66,7 @@ public final class RetainedIndex<V> {
             if (next == null) {
                 break;
             }
-            entries = sorted.tailMap(new RetainedKey(next, LOWEST)).entrySet().iterator();
+            entries = sorted.tailMap(RetainedKey.before(next)).entrySet().iterator();
         }
         return found;
     }

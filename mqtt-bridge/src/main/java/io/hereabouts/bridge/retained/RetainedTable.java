@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,11 @@ final class RetainedTable {
     /** Returns a new list of at most {@code limit} messages whose topic names match the filter. */
     List<Retained> matching(TopicFilter filter, int limit) {
         return byTopic.matching(filter, limit);
+    }
+
+    /** Returns a sorted view of the keys. Thread-safe. */
+    NavigableSet<RetainedKey> keys() {
+        return byTopic.keys();
     }
 
     /** Returns the retained message with this key, or null. Thread-safe. */

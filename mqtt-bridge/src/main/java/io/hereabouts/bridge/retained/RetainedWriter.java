@@ -13,6 +13,8 @@ import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidOffsetException;
@@ -50,6 +52,16 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
     @Override
     public SharedBudget retainedMemory() {
         return table.memory();
+    }
+
+    @Override
+    public NavigableSet<RetainedKey> retainedKeys() {
+        return table.keys();
+    }
+
+    @Override
+    public Optional<Publication> retainedMessage(RetainedKey key) {
+        return Optional.ofNullable(table.get(key)).map(found -> found.message().publication());
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -182,6 +183,16 @@ public final class Security {
     public boolean mayPublish(Optional<Acl> acl, String topic, Optional<EntityId> entity) {
         return !topic.startsWith(TopicName.NAMED)
                 && (access.isEmpty() || (acl.isPresent() && acl.get().mayPublish(topic, entity, entities)));
+    }
+
+    /** Returns a test of whether the client of a will may now publish to the will's topic name about an entity. */
+    public Predicate<Optional<EntityId>> grantsOf(ClientWill will) {
+        StoredAdmission stored = will.admission();
+        Optional<Acl> acl = stored == null
+                ? Optional.empty()
+                : access.flatMap(control ->
+                        control.reauthorize(Admission.of(will.publication().getPublisher(), stored)));
+        return entity -> mayPublish(acl, will.publication().getTopic(), entity);
     }
 
     /**

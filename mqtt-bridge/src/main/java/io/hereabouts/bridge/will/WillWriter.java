@@ -7,11 +7,13 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Fencing;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -31,10 +33,12 @@ public final class WillWriter implements Wills.Publisher {
     private final EdgeMetrics metrics;
     private final Publishing publishing;
     private final Predicate<ClientWill> authorized;
+    private final Function<ClientWill, List<RetainedKey>> replacedBy;
     private final List<Runnable> retries = new ArrayList<>();
 
     /**
      * @param authorized tests whether the security file still allows a will at the moment when it is due
+     * @param replacedBy returns the retained messages with another key that a will with RETAIN replaces or clears
      */
     public WillWriter(
             Fencing fencing,
@@ -42,8 +46,10 @@ public final class WillWriter implements Wills.Publisher {
             EdgeLoop loop,
             EdgeMetrics metrics,
             Publishing publishing,
-            Predicate<ClientWill> authorized) {
+            Predicate<ClientWill> authorized,
+            Function<ClientWill, List<RetainedKey>> replacedBy) {
         this.authorized = authorized;
+        this.replacedBy = replacedBy;
         this.fencing = fencing;
         this.loop = loop;
         this.metrics = metrics;
@@ -99,11 +105,14 @@ public final class WillWriter implements Wills.Publisher {
                         .setEventTime(loop.now())
                         .build());
         int qos = publication.getQos();
+        List<RetainedKey> replaced = publication.getRetain() ? replacedBy.apply(will) : List.of();
         CompletableFuture<Void> stored = publishing.writeWill(will.user(), qos, will.key(), publication);
         if (qos == 1) {
             stored = stored.exceptionallyCompose(
                     failure -> publishing.writeWill(will.user(), 2, will.key(), publication));
         }
+        // A failure of these writes is only counted, because a retry would publish the will twice.
+        var unused = publishing.clearing().clear(will.user(), replaced, publication, stored);
         EdgeLoop.watch(stored.handleAsync(
                 (ok, failure) -> {
                     if (failure != null && qos > 0 && !isPermanent(failure)) {

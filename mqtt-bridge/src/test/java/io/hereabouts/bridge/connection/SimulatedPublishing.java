@@ -32,7 +32,9 @@ import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -167,6 +169,16 @@ public final class SimulatedPublishing implements AutoCloseable {
         @Override
         public long growth(@Nullable String user, RetainedKey key, int bytes) {
             throw new AssertionError("No message has RETAIN");
+        }
+
+        @Override
+        public NavigableSet<RetainedKey> retainedKeys() {
+            return new TreeSet<>(RetainedKey.ORDER);
+        }
+
+        @Override
+        public Optional<Publication> retainedMessage(RetainedKey key) {
+            return Optional.empty();
         }
 
         @Override

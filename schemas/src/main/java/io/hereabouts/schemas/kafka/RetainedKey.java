@@ -5,6 +5,8 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Optional;
 
 /**
  * The key of a record in the Kafka topic {@code retained}. There is one retained message for each pair of topic name
@@ -16,6 +18,10 @@ import java.nio.charset.StandardCharsets;
  */
 public record RetainedKey(String topic, String entity) {
 
+    /** The order by topic name and entity, in which the key without an entity is the first of its topic name. */
+    public static final Comparator<RetainedKey> ORDER =
+            Comparator.comparing(RetainedKey::topic).thenComparing(RetainedKey::entity);
+
     private static final char SEPARATOR = '\0';
 
     /**
@@ -24,6 +30,15 @@ public record RetainedKey(String topic, String entity) {
      */
     public RetainedKey {
         entity = Keys.isEntity(entity) ? entity : Keys.withoutEntity(topic);
+    }
+
+    /** Returns a bound for searches, which sorts directly before all keys of the topic name. */
+    public static RetainedKey before(String topic) {
+        return new RetainedKey(topic, String.valueOf(SEPARATOR));
+    }
+
+    public Optional<EntityId> entityId() {
+        return Keys.isEntity(entity) ? Optional.of(EntityId.of(entity)) : Optional.empty();
     }
 
     public byte[] bytes() {

@@ -136,6 +136,11 @@ public final class Browser implements AutoCloseable {
                 .click());
     }
 
+    /** Answers a question of {@code confirm()} with OK. */
+    void confirm() {
+        driver.switchTo().alert().accept();
+    }
+
     /** Replaces the content of an input field. */
     public void type(String selector, CharSequence... keys) {
         eventually(() -> {

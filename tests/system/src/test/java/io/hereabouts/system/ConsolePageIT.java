@@ -20,6 +20,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.ParentProcess;
@@ -190,6 +191,26 @@ class ConsolePageIT {
             browser.sees("#dialog", "public/34");
             openAs("admin", "Operations");
         }
+    }
+
+    @Test
+    void shouldListAndClearRetainedMessages() {
+        try (MqttTestClient device = MqttTestClient.builder(port, "retaining")
+                .credentials("admin", "secret")
+                .build()
+                .connect()) {
+            device.publishAsync(MqttPackets.message("kept/1", MqttQos.AT_LEAST_ONCE, MARKUP, "entity", "kept/one")
+                            .extend()
+                            .retain(true)
+                            .build())
+                    .join();
+        }
+        openAs("admin", "Operations");
+        browser.type("#retained-filter", "kept/+");
+        browser.sees("#retained", "kept/one", MARKUP);
+        browser.press("#retained", "Clear all that match kept/+");
+        browser.confirm();
+        browser.sees("#retained", "No retained message matches kept/+");
     }
 
     @Test

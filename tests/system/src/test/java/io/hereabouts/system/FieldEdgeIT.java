@@ -63,6 +63,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -100,6 +101,45 @@ class FieldEdgeIT {
     @AfterEach
     void stopStack() {
         stack.close();
+    }
+
+    @Test
+    void shouldReplaceAndClearRetainedMessagesOfAnotherEntityOnBothSides() throws Exception {
+        FieldEdge bus = stack.launch("bus", stack.uplink());
+        awaitUplink(bus, true);
+        MqttTestClient depot = stack.client(west, "depot");
+        MqttTestClient onBoard = stack.subscriber(bus.port(), "sign");
+        MqttTestClient office = stack.subscriber(west, "sign");
+        BiFunction<String, List<String>, Mqtt5Publish> sign =
+                (payload, properties) -> MqttPackets.message("sign", QOS_1, payload, properties.toArray(String[]::new))
+                        .extend()
+                        .retain(true)
+                        .build();
+
+        depot.publishAsync(sign.apply("old", List.of("entity", "sign/1"))).join();
+        awaitPayloads(onBoard, "old");
+        depot.publishAsync(sign.apply("new", List.of())).join();
+        awaitPayloads(onBoard, "old", "new");
+        await().untilAsserted(() -> assertThat(retainedOn(bus.port(), "sign")).containsExactly("new"));
+
+        onBoard.publishAsync(sign.apply("local", List.of("entity", "sign/2"))).join();
+        onBoard.publishAsync(sign.apply("", List.of())).join();
+        assertThat(retainedOn(bus.port(), "sign")).isEmpty();
+        await().until(() -> office.payloads().contains("local"));
+        await().untilAsserted(() -> assertThat(retainedOn(west, "sign")).isEmpty());
+    }
+
+    private static List<String> retainedOn(int port, String topic) {
+        try (MqttTestClient late =
+                MqttTestClient.connected(port, UUID.randomUUID().toString())) {
+            late.subscribe(topic, QOS_1);
+            late.publish(topic, QOS_1, "end");
+            await().until(() -> late.payloads().contains("end"));
+            return late.received().stream()
+                    .filter(Mqtt5Publish::isRetain)
+                    .map(MqttPackets::payload)
+                    .toList();
+        }
     }
 
     @Test

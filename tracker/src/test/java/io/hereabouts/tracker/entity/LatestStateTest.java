@@ -69,6 +69,16 @@ class LatestStateTest {
     }
 
     @Test
+    void shouldNotTakeTheClearingOfARetainedMessageForASignOfLife() throws Exception {
+        long heard = tracker.now();
+        tracker.publish("van/7", tracker.message("fleet/door", "open").setRetain(true));
+        tracker.pass(Duration.ofMinutes(1));
+        tracker.publish("van/7", tracker.message("fleet/door", "").setRetain(true));
+
+        assertThat(van().getLastHeard()).isEqualTo(heard);
+    }
+
+    @Test
     void shouldLetLaterMessagesCountAfterOneFromTheFuture() throws Exception {
         tracker.publish(
                 "van/7", tracker.fix(0, 0).setLocation(new LonLat(1., 1., 0f, false, tracker.now() + 8 * HOUR)));

@@ -1,6 +1,6 @@
-// The Operations view: edges, routers and clients.
+// The Operations view: edges, routers, clients and retained messages.
 
-import { get, latest, poll, request, session, settled } from '../common/api.js';
+import { get, latest, poll, queryString, request, session, settled } from '../common/api.js';
 import { rate, sum } from './counters.js';
 import { $, closer, figures, fill, h, pairs, patch } from '../common/dom.js';
 import { state, watch } from '../common/state.js';
@@ -382,12 +382,53 @@ function showClient(id) {
     read();
 }
 
+/** @param {Error} error */
+const retainedFailed = (error) => fill($('retained'), h('p.error', { role: 'alert' }, error.message));
+const listRetainedSoon = latest(300, listRetained, retainedFailed);
+
+/**
+ * Shows one page of retained messages. The list is not refreshed periodically, because an edge may have to scan all its
+ * retained messages for it.
+ *
+ * @param {AbortSignal} signal
+ * @param {string[]} cursors the cursors of the pages, up to the page to show
+ * @returns {Promise<void>}
+ */
+async function listRetained(signal, cursors) {
+    const filter = $('retained-filter').value || '#';
+    const { messages, next } = await get('retained', { filter, after: cursors.at(-1), limit: PAGE }, signal);
+    const clear = () =>
+        confirm(`Clear all retained messages that match ${filter}? This cannot be undone.`) &&
+        request('DELETE', `retained?${queryString({ filter })}`).then(() => listRetainedSoon(['']), retainedFailed);
+    fill(
+        $('retained'),
+        table(messages, `No retained message matches ${filter}.`, {
+            Topic: (message) => h('code', message.topic),
+            Entity: (message) => message.entity,
+            Publisher: (message) => message.publisher,
+            Time: (message) => clock(message.at),
+            Payload: (message) => message.preview,
+            Bytes: 'bytes',
+        }),
+        h(
+            'div.chips',
+            cursors.length > 1 &&
+                h('button', { onclick: () => listRetainedSoon(cursors.slice(0, -1)) }, 'Previous messages'),
+            next !== null && h('button', { onclick: () => listRetainedSoon([...cursors, next]) }, 'Next messages'),
+            h('button', { onclick: () => listRetainedSoon(cursors) }, 'Refresh'),
+            messages.length > 0 && h('button.danger', { onclick: clear }, `Clear all that match ${filter}`),
+        ),
+    );
+}
+
 const refresh = () =>
     state.view === 'operations' &&
     (refreshClient?.() ?? Promise.all([refreshCluster(), listClients().catch(listFailed)]));
 
 if (session.permissions.administer) {
     $('client-search').oninput = () => turnTo(pages.slice(0, 1));
+    $('retained-filter').oninput = () => listRetainedSoon(['']);
+    watch(['view'], () => state.view === 'operations' && listRetainedSoon(['']));
     watch(['view'], poll(2000, refresh));
     // The browser's Back button can leave this view while the dialog is open, so the dialog closes with the view.
     watch(['view'], () => $('dialog').close());

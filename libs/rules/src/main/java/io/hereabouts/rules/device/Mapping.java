@@ -50,6 +50,7 @@ public final class Mapping {
     private final @Nullable RuleValue each;
     private final Scope.@Nullable Text to;
     private final Scope.@Nullable Text entity;
+    private final boolean isEntityOfTopic;
     private final @Nullable LocationRule location;
     private final @Nullable TimeRule time;
     private final @Nullable Map<String, RuleValue> fields;
@@ -69,6 +70,8 @@ public final class Mapping {
                 .orElse(null);
         this.entity = written.parsed("entity", text -> scope.template(text, Mapping::entityId))
                 .orElse(null);
+        this.isEntityOfTopic = entity != null
+                && scope.readsOnlyWildcards(written.text("entity").orElseThrow());
         Optional<StrictObject> section = written.object("location");
         this.time = readTime(written, section, scope).orElse(null);
         this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
@@ -129,6 +132,10 @@ public final class Mapping {
 
     boolean hasEntity() {
         return entity != null;
+    }
+
+    boolean isEntityOfTopic() {
+        return isEntityOfTopic;
     }
 
     /** Returns whether the mapping has {@code each}. */

@@ -99,6 +99,11 @@ public final class PublishRule {
             return !derives() && mapping.hasEntity();
         }
 
+        /** Returns whether the rule {@link #isAboutEntity}, and the topic name alone determines that entity. */
+        public boolean isEntityOfTopic() {
+            return !derives() && mapping.isEntityOfTopic();
+        }
+
         /** Returns whether the rule says that the client is the entity, so that both have the same position. */
         public boolean locatesClient() {
             return locatesClient;

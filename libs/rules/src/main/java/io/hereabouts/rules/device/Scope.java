@@ -129,8 +129,17 @@ final class Scope {
         });
     }
 
+    /** Returns whether all placeholders of a valid template are wildcards of the topic pattern. */
+    boolean readsOnlyWildcards(String template) {
+        return Template.parse(template).variables().stream().allMatch(name -> wildcardIndex(name) >= 0);
+    }
+
+    private int wildcardIndex(String name) {
+        return wildcards.indexOf(name.replace("...", ""));
+    }
+
     private Text placeholder(String name) {
-        int index = wildcards.indexOf(name.replace("...", ""));
+        int index = wildcardIndex(name);
         if (index >= 0) {
             return evaluation -> evaluation.levels.get(index);
         }

@@ -1,0 +1,184 @@
+package io.hereabouts.bridge.publish;
+
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clears the retained messages that a {@link RetainedScope} or an operator selects. Each is cleared by an ordinary
+ * empty publication with its topic name and entity, so that all edges and field edges agree. Thread-safe; never blocks.
+ */
+public final class RetainedClearing {
+
+    /** The publisher of an empty message that only removes a replaced message. No client has this id. */
+    private static final String REPLACEMENT = "";
+
+    private static final String OPERATOR = "hereabouts-operator";
+
+    /** The number of retained messages that one empty message examines, which bounds the work on an event loop. */
+    private static final int MAX_CLEARED = 10_000;
+
+    /** Waits until the edge has read its own write back from Kafka, which normally takes milliseconds. */
+    private static final Executor AFTER_READ_BACK =
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
+
+    /** A write that adds a key or clears it. */
+    private record Change(boolean clears, CompletableFuture<Void> stored) {}
+
+    /** Writes a publication as {@link Publishing#write} does. */
+    interface Writer {
+        CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication);
+    }
+
+    private final EdgeId edge;
+    private final Publishing.RetainedSink sink;
+    private final Writer writer;
+
+    /** The changes that the sink may not show yet. A client can clear a message right after it has published it. */
+    private final ConcurrentNavigableMap<RetainedKey, Change> recent = new ConcurrentSkipListMap<>(RetainedKey.ORDER);
+
+    RetainedClearing(EdgeId edge, Publishing.RetainedSink sink, Writer writer) {
+        this.edge = edge;
+        this.sink = sink;
+        this.writer = writer;
+    }
+
+    /**
+     * Returns whether the publication only removes a retained message that a newer message has replaced. Clients must
+     * not receive it, because they would take it for the clearing of the newer message.
+     */
+    public static boolean isReplacement(Publication publication) {
+        return publication.getRetain()
+                && !publication.getPayload().hasRemaining()
+                && publication.getPublisher().equals(REPLACEMENT);
+    }
+
+    /** Records that a publication with RETAIN is being written. */
+    void writing(RetainedKey key, boolean clears, CompletableFuture<Void> stored) {
+        if (clears || recent.containsKey(key) || !sink.retainedKeys().contains(key)) {
+            var change = new Change(clears, stored);
+            recent.put(key, change);
+            var unused = stored.whenComplete((done, failure) -> {
+                Executor when = clears || failure != null ? Runnable::run : AFTER_READ_BACK;
+                when.execute(() -> recent.remove(key, change));
+            });
+        }
+    }
+
+    /**
+     * Returns the other retained messages that a message with RETAIN replaces or clears. Must be called before that
+     * message is written.
+     *
+     * @param permitted tests whether the client may publish to the topic name about an entity, or without an entity
+     */
+    public List<RetainedKey> replacedBy(
+            RetainedKey own, boolean isEmpty, RetainedScope scope, Predicate<Optional<EntityId>> permitted) {
+        if (scope == RetainedScope.OWN_ENTITY) {
+            return List.of();
+        }
+        boolean isWhole = scope == RetainedScope.TOPIC_NAME;
+        // The key without an entity sorts first.
+        List<RetainedKey> found = keysOf(own.topic(), isWhole && isEmpty ? MAX_CLEARED : 2);
+        return found.stream()
+                .filter(key -> !Keys.isEntity(key.entity()) || (isWhole && (isEmpty || found.size() == 1)))
+                .filter(key -> !key.equals(own) && permitted.test(key.entityId()))
+                .toList();
+    }
+
+    /** Returns the first entity that has a retained message on the topic name and is permitted. */
+    public Optional<EntityId> firstEntity(String topic, Predicate<Optional<EntityId>> permitted) {
+        return keysOf(topic, MAX_CLEARED).stream()
+                .map(RetainedKey::entityId)
+                .filter(permitted)
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private List<RetainedKey> keysOf(String topic, int limit) {
+        return Stream.concat(keysOf(topic, recent.keySet(), limit), keysOf(topic, sink.retainedKeys(), limit))
+                .distinct()
+                .sorted(RetainedKey.ORDER)
+                .limit(limit)
+                .toList();
+    }
+
+    private Stream<RetainedKey> keysOf(String topic, NavigableSet<RetainedKey> all, int limit) {
+        return all.tailSet(RetainedKey.before(topic)).stream()
+                .takeWhile(key -> key.topic().equals(topic))
+                .limit((long) MAX_CLEARED + limit)
+                .filter(key -> !isBeingCleared(key))
+                .limit(limit);
+    }
+
+    private boolean isBeingCleared(RetainedKey key) {
+        Change change = recent.get(key);
+        return change != null && change.clears();
+    }
+
+    /**
+     * Clears the messages that {@link #replacedBy} has returned for a publication.
+     *
+     * @param stored the write of that publication
+     * @return completes when the publication and all empty messages are stored
+     */
+    public CompletableFuture<Void> clear(
+            @Nullable String user, List<RetainedKey> replaced, Publication by, CompletableFuture<Void> stored) {
+        if (replaced.isEmpty()) {
+            return stored;
+        }
+        Publication empty = empty(by.getPayload().hasRemaining() ? REPLACEMENT : by.getPublisher(), by.getEventTime())
+                .setQos(by.getQos())
+                .build();
+        var cleared = write(user, by.getPublisher(), replaced, empty);
+        return stored.thenCompose(done -> cleared);
+    }
+
+    /** Clears messages for an operator. The time is in milliseconds since 1970. */
+    public CompletableFuture<Void> clear(List<RetainedKey> keys, long now) {
+        return write(/* user= */ null, OPERATOR, keys, empty(OPERATOR, now).build());
+    }
+
+    private Publication.Builder empty(String publisher, long time) {
+        return Publication.newBuilder()
+                .setTopic("")
+                .setPublicationId(UUID.randomUUID().toString())
+                .setPublisher(publisher)
+                .setEdge(edge.value())
+                .setQos(1)
+                .setRetain(true)
+                .setEventTime(time)
+                .setUserProperties(List.of())
+                .setPayload(ByteBuffer.allocate(0));
+    }
+
+    /** @param client the client whose earlier messages without an entity must not be overtaken */
+    private CompletableFuture<Void> write(
+            @Nullable String user, String client, List<RetainedKey> keys, Publication empty) {
+        return CompletableFuture.allOf(keys.stream()
+                .map(key -> writer.write(
+                        user,
+                        empty.getQos(),
+                        Keys.isEntity(key.entity()) ? key.entity() : Keys.ofPublisher(client),
+                        Publication.newBuilder(empty)
+                                .setTopic(key.topic())
+                                .setPublicationId(Sha256.shortHex(empty.getPublicationId() + key))
+                                .build()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,224 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.cli.CommandResult;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.ops.OpsAddress;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.security.HttpAuthenticator;
+import io.hereabouts.testkit.mqtt.Ack;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that no retained message is left behind under an entity that its publisher does not know. */
+@SuppressWarnings("NullAway.Init")
+class RetainedClearingIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String SECURITY =
+            """
+            users:
+              admin: {password: '%1$s', roles: [operator]}
+              van: {password: '%1$s', roles: [van]}
+            roles:
+              operator:
+                publish: [{topics: '#', about: anything}]
+                subscribe: [{topics: '#'}]
+                permissions: [administer]
+              van:
+                publish: [{topics: '#', about: {entities: ['van/7']}}]
+            """;
+
+    private Cluster cluster;
+    private EmbeddedStack stack;
+    private OpsEndpoint http;
+    private MqttTestClient device;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new Cluster(directory, 2);
+        Path security = Files.writeString(
+                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
+        stack = cluster.startStack(List.of(), "security.file=" + security);
+        http = cluster.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
+        stack.serve(http);
+        device = client("admin").connect();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldKeepOneMessageWhileRulesAreAddedChangedAndRemoved() throws Exception {
+        MqttTestClient live = client("admin").connect();
+        live.subscribe("gps/7", AT_LEAST_ONCE);
+        retain(device, "gps/7", "plain");
+        retain(device, "gps/8", "before the will");
+
+        useRule("{topic: 'gps/{id}', entity: 'van/{id}'}", "van/probe");
+        retain(device, "gps/7", "added");
+        assertThat(retained("gps/7")).containsExactly("added");
+        MqttTestClient dying = client("admin");
+        dying.blocking().connectWith().willPublish(message("gps/8", "will")).send();
+        dying.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(retained("gps/8")).containsExactly("will"));
+
+        useRule("{topic: 'gps/{id}', entity: 'truck/{id}'}", "truck/probe");
+        retain(device, "gps/7", "changed");
+        assertThat(retained("gps/7")).containsExactly("changed");
+
+        useRule("{topic: 'other/{id}', entity: 'van/{id}'}", "");
+        retain(device, "gps/7", "removed");
+        assertThat(retained("gps/7")).containsExactly("removed");
+
+        retain(device, "gps/7", "");
+        assertThat(retained("gps/7")).isEmpty();
+        await().untilAsserted(() -> assertThat(live.payloads())
+                .filteredOn(payload -> !payload.equals("end"))
+                .containsExactlyInAnyOrder("plain", "added", "changed", "removed", ""));
+    }
+
+    @Test
+    void shouldKeepEachEntityOfASharedTopicNameAndClearOnlyWhatTheGrantCovers() throws Exception {
+        retain(device, "gps/all", "plain");
+        useRule("{topic: 'gps/+', entity: 'van/{/id}'}", "van/probe");
+        retain(device, "gps/all", "{\"id\":7}");
+        retain(device, "gps/all", "{\"id\":8}");
+        retain(device, "gps/all", "trailer", "entity", "trailer/1");
+        assertThat(retained("gps/all")).containsExactlyInAnyOrder("{\"id\":7}", "{\"id\":8}", "trailer");
+
+        retain(client("van").connect(), "gps/all", "");
+        assertThat(retained("gps/all")).containsExactlyInAnyOrder("{\"id\":8}", "trailer");
+
+        var unused = device.publishAsync(message("gps/all", "{\"id\":9}"));
+        retain(device, "gps/all", "");
+        assertThat(retained("gps/all")).isEmpty();
+    }
+
+    @Test
+    void shouldLetMosquittoSubRemoveWhatItHasReceived() throws Exception {
+        retain(device, "traffic/now", "57", "entity", "detector/62");
+        retain(device, "traffic/now", "31", "entity", "detector/63");
+        retain(device, "traffic/now", "summary");
+        retain(device, "traffic/one", "12", "entity", "detector/64");
+        assertThat(retained("traffic/now")).hasSize(3);
+
+        String command = "mosquitto_sub --remove-retained -t traffic/# -u admin -P secret -p " + stack.mqttPort();
+        Process sub = new ProcessBuilder(command.split(" ")).start();
+        try {
+            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                assertThat(retained("traffic/now")).isEmpty();
+                assertThat(retained("traffic/one")).isEmpty();
+            });
+        } finally {
+            sub.destroy();
+        }
+    }
+
+    @Test
+    void shouldListAndClearByTopicFilterInTheCommandLineAndTheConsole() throws Exception {
+        var console = new ApiClient(
+                stack.startConsole(cluster.meters).url(), "Authorization", HttpAuthenticator.basic("admin", "secret"));
+        IntStream.range(0, 1_001)
+                .mapToObj(i -> device.publishAsync(message("many/" + i % 2, "v", "entity", "e/" + i)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        retain(device, "one", "x".repeat(500));
+        assertThat(retained("one")).hasSize(1);
+
+        assertThat(command("admin", "list", "many/+").out().lines()).hasSize(1 + 1_001);
+        assertThat(command("van", "list").err()).contains("administer");
+        assertThat(command("van", "clear", "#").err()).contains("administer");
+        assertThat(command("admin", "clear", "many/#").out()).contains("cleared 1001 retained messages");
+        assertThat(retained("many/0")).isEmpty();
+
+        await().ignoreExceptions().untilAsserted(() -> console.expect(200, "GET", "retained", ""));
+        JsonNode listed = console.expect(200, "GET", "retained?limit=1", "");
+        assertThat(listed.at("/messages/0/preview").asText()).isEqualTo("x".repeat(100));
+        assertThat(listed.path("next").isNull()).isTrue();
+        console.expect(400, "DELETE", "retained", "");
+        assertThat(console.expect(200, "DELETE", "retained?filter=%23", "")
+                        .path("cleared")
+                        .asInt())
+                .isOne();
+        assertThat(retained("one")).isEmpty();
+    }
+
+    private CommandResult command(String user, String... arguments) {
+        String[] all =
+                Stream.concat(Stream.of("retained"), Stream.of(arguments)).toArray(String[]::new);
+        return CommandResult.of(all, "--edge-http", "127.0.0.1:" + http.port(), "-u", user, "-P", "secret");
+    }
+
+    /** Applies one publish rule, and waits until a message on {@code gps/probe} gets this entity. */
+    private void useRule(String rule, String entity) throws Exception {
+        cluster.applyRules("publish: [" + rule + "]");
+        MqttTestClient probe = client("admin").connect();
+        probe.subscribe("gps/probe", AT_LEAST_ONCE);
+        await().atMost(TIMEOUT).until(() -> {
+            probe.publish("gps/probe", AT_LEAST_ONCE, "{\"id\":\"probe\"}");
+            return probe.received().take().getUserProperties().asList().stream()
+                    .filter(property -> property.getName().toString().equals("entity"))
+                    .map(property -> property.getValue().toString())
+                    .findFirst()
+                    .orElse("")
+                    .equals(entity);
+        });
+    }
+
+    /** Returns the payloads that a new subscription receives before its first live message. */
+    private List<String> retained(String topic) {
+        try (MqttTestClient late = client("admin").connect()) {
+            late.subscribe(topic, AT_LEAST_ONCE);
+            late.publish(topic, AT_LEAST_ONCE, "end");
+            await().atMost(TIMEOUT).until(() -> late.payloads().contains("end"));
+            return late.received().stream()
+                    .filter(Mqtt5Publish::isRetain)
+                    .map(MqttPackets::payload)
+                    .toList();
+        }
+    }
+
+    private static void retain(MqttTestClient client, String topic, String payload, String... properties) {
+        Ack ack = client.publishAsync(message(topic, payload, properties)).join();
+        assertThat(ack.refused()).as(ack.reason()).isFalse();
+    }
+
+    private static Mqtt5Publish message(String topic, String payload, String... properties) {
+        return MqttPackets.message(topic, AT_LEAST_ONCE, payload, properties)
+                .extend()
+                .retain(true)
+                .build();
+    }
+
+    private MqttTestClient client(String user) {
+        return cluster.add(
+                MqttTestClient.builder(stack.mqttPort(), UUID.randomUUID().toString())
+                        .credentials(user, "secret")
+                        .build());
+    }
+}
