@@ -17,6 +17,7 @@ import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,7 +203,8 @@ final class PublishHandler implements PublishIntake {
 
     private CompletableFuture<Void> publish(Packet packet, PublishRule.@Nullable Match rule, @Nullable String area)
             throws RefusedException {
-        Authorized authorized = reader.applyRuleAndAuthorize(client, packet.message(), rule);
+        Authorized authorized =
+                chargeIfClearing(packet.message(), () -> reader.applyRuleAndAuthorize(client, packet.message(), rule));
         return place(authorized, rule != null && rule.locatesClient(), area, publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
             return write(packet.id(), packet.message(), authorized.key(), publication);
@@ -212,7 +214,7 @@ final class PublishHandler implements PublishIntake {
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
     private CompletableFuture<Void> publishDerived(
             ApplicationMessage message, Metadata metadata, PublishRule.Match rule) throws RefusedException {
-        Authorized authorized = reader.authorize(client, message, metadata);
+        Authorized authorized = chargeIfClearing(message, () -> reader.authorize(client, message, metadata));
         String key = authorized.key();
         return place(
                 authorized,
@@ -220,6 +222,11 @@ final class PublishHandler implements PublishIntake {
                 /* area= */ null,
                 publication ->
                         write(0, message, key, publishing.retainedIfItFits(client.chargedUser(), key, publication)));
+    }
+
+    /** Runs a step, which for an empty retained message can search all retained messages of its topic name. */
+    private <T> T chargeIfClearing(ApplicationMessage message, PublishQuota.Step<T> step) throws RefusedException {
+        return message.retain() && !message.payload().hasRemaining() ? quota.applyRule(message, step) : step.run();
     }
 
     private interface Write {
@@ -245,7 +252,7 @@ final class PublishHandler implements PublishIntake {
         }
         Placement own = reader.placement(authorized, area);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
-        var replaced = reader.replacedBy(authorized);
+        List<RetainedKey> replaced = chargeIfClearing(authorized.message(), () -> reader.replacedBy(authorized));
         CompletableFuture<Void> stored =
                 publishing.clearing().clear(client.chargedUser(), replaced, publication, write.of(publication));
         boolean isEntity = locatesClient && authorized.isAboutEntityOfRule();

@@ -31,8 +31,9 @@ public final class RetainedClearing {
 
     private static final String OPERATOR = "hereabouts-operator";
 
-    /** The number of retained messages that one empty message examines, which bounds the work on an event loop. */
-    private static final int MAX_CLEARED = 10_000;
+    // These limits on one empty message bound its work on an event loop, and its burst in the producer's buffer.
+    private static final int MAX_EXAMINED = 10_000;
+    private static final int MAX_CLEARED = 1_000;
 
     /** Waits until the edge has read its own write back from Kafka, which normally takes milliseconds. */
     private static final Executor AFTER_READ_BACK =
@@ -94,16 +95,17 @@ public final class RetainedClearing {
         }
         boolean isWhole = scope == RetainedScope.TOPIC_NAME;
         // The key without an entity sorts first.
-        List<RetainedKey> found = keysOf(own.topic(), isWhole && isEmpty ? MAX_CLEARED : 2);
+        List<RetainedKey> found = keysOf(own.topic(), isWhole && isEmpty ? MAX_EXAMINED : 2);
         return found.stream()
                 .filter(key -> !Keys.isEntity(key.entity()) || (isWhole && (isEmpty || found.size() == 1)))
                 .filter(key -> !key.equals(own) && permitted.test(key.entityId()))
+                .limit(MAX_CLEARED)
                 .toList();
     }
 
     /** Returns the first entity that has a retained message on the topic name and is permitted. */
     public Optional<EntityId> firstEntity(String topic, Predicate<Optional<EntityId>> permitted) {
-        return keysOf(topic, MAX_CLEARED).stream()
+        return keysOf(topic, MAX_EXAMINED).stream()
                 .map(RetainedKey::entityId)
                 .filter(permitted)
                 .flatMap(Optional::stream)
@@ -121,7 +123,7 @@ public final class RetainedClearing {
     private Stream<RetainedKey> keysOf(String topic, NavigableSet<RetainedKey> all, int limit) {
         return all.tailSet(RetainedKey.before(topic)).stream()
                 .takeWhile(key -> key.topic().equals(topic))
-                .limit((long) MAX_CLEARED + limit)
+                .limit((long) MAX_EXAMINED + limit)
                 .filter(key -> !isBeingCleared(key))
                 .limit(limit);
     }
