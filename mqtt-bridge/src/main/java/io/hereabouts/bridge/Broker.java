@@ -16,6 +16,7 @@ import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.outbox.DeliveryDispatcher;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.relay.FieldEdges;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -137,9 +138,10 @@ public final class Broker {
         return publishing
                 .clearing()
                 .replacedBy(
-                        new RetainedKey(will.publication().getTopic(), will.key()),
-                        !will.publication().getPayload().hasRemaining(),
+                        will.publication(),
+                        will.key(),
                         devices.scopeOf(will),
+                        RetainedClearing.MAX_EXAMINED_BY_WILL,
                         security.grantsOf(will));
     }
 

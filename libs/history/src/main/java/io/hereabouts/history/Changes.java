@@ -94,6 +94,9 @@ final class Changes {
             return null;
         }
         Reading reading = Reading.of(publication, names, record.timestamp());
+        if (reading.onlyClears(WillHeader.isIn(record.headers()))) {
+            return null;
+        }
         byte[] payload = payloadOf(publication);
         String json = JsonPayloads.textOf(payload);
         Instant arrived = Instant.ofEpochMilli(record.timestamp());

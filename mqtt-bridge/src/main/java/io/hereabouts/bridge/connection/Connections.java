@@ -72,7 +72,10 @@ public final class Connections implements AutoCloseable {
     /** The threads that parse wills and subscriptions. On an event loop, that work would delay other clients. */
     private final ExecutorService parsers;
 
-    /** The threads that read lists and large payloads, and encode areas. They are not the parsers, which a CONNECT waits for. */
+    /**
+     * The threads that read lists and large payloads, and encode areas. They are not the parsers, which a CONNECT waits
+     * for.
+     */
     private final ExecutorService splitters;
 
     private final DerivedPublications derived;

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
+import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.publish.RetainedScope;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Security;
@@ -127,50 +128,67 @@ final class PublicationReader {
                 && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
-        return authorize(client, message, ofRule, rule != null && rule.isEntityOfTopic());
+        return authorize(client, message, ofRule, rule);
     }
 
     /** Authorizes a message with a valid topic name, whose rule has been evaluated already. */
     Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule) throws RefusedException {
-        return authorize(client, message, ofRule, /* isEntityOfTopic= */ false);
+        return authorize(client, message, ofRule, /* rule= */ null);
     }
 
-    private Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule, boolean isEntityOfTopic)
+    private Authorized authorize(
+            Client client, ApplicationMessage message, Metadata ofRule, PublishRule.@Nullable Match rule)
             throws RefusedException {
         String topic = message.topic();
         List<String> sent = message.properties().values(names.entity());
         countMissing(message, ofRule);
         EntityId entity = sent.isEmpty() ? ofRule.entity() : null;
-        Predicate<Optional<EntityId>> permitted = about -> security.mayPublish(client.acl(), topic, about);
-        boolean isEmpty = !message.payload().hasRemaining();
-        RetainedScope scope = RetainedScope.OWN_ENTITY;
-        if (message.retain() && sent.isEmpty()) {
-            boolean isOfTopic = isEntityOfTopic || (entity == null && (isEmpty || !ofRule.isAboutEntity()));
-            scope = isOfTopic ? RetainedScope.TOPIC_NAME : RetainedScope.ENTITY_OF_RULE;
-            if (isEmpty && entity == null && hasGrantOn(client, topic) && !permitted.test(Optional.empty())) {
-                // The client's grant requires an entity, which no rule can read from an empty payload.
-                entity = publishing.clearing().firstEntity(topic, permitted).orElse(null);
-            }
-        }
+        RetainedScope scope = RetainedScope.of(
+                !sent.isEmpty(), entity != null, !message.payload().hasRemaining(), rule);
         String key = publishing
                 .rules()
-                .keyOf(client.id(), topic, entity == null ? sent : List.of(entity.value()), permitted);
+                .keyOf(client.id(), topic, entity == null ? sent : List.of(entity.value()), grantsOf(client, topic));
         return new Authorized(client, message, key, ofRule, Placement.isReplayed(message.properties(), names), scope);
     }
 
-    /** Returns the retained messages with another key that the message replaces or clears, as far as the ACL allows. */
-    List<RetainedKey> replacedBy(Authorized authorized) {
-        ApplicationMessage message = authorized.message();
-        if (!message.retain()) {
-            return List.of();
-        }
+    private Predicate<Optional<EntityId>> grantsOf(Client client, String topic) {
+        return entity -> security.mayPublish(client.acl(), topic, entity);
+    }
+
+    /** Returns the retained messages with another key that a record replaces or clears, as far as the ACL allows. */
+    List<RetainedKey> replacedBy(Authorized authorized, Publication publication) {
         return publishing
                 .clearing()
                 .replacedBy(
-                        new RetainedKey(message.topic(), authorized.key()),
-                        !message.payload().hasRemaining(),
+                        publication,
+                        authorized.key(),
                         authorized.scope(),
-                        about -> security.mayPublish(authorized.client().acl(), message.topic(), about));
+                        RetainedClearing.MAX_EXAMINED,
+                        grantsOf(authorized.client(), publication.getTopic()));
+    }
+
+    /**
+     * Recognizes an empty retained message without an entity from a client whose grant requires an entity, which no
+     * rule can read from an empty payload. That message must not be published itself, but clears what the grant covers.
+     */
+    Optional<Authorized> clearingOfEntities(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule)
+            throws RefusedException {
+        if (!message.retain()
+                || message.payload().hasRemaining()
+                || message.properties().first(names.entity()).isPresent()
+                || (rule != null && rule.metadata().entity() != null)
+                || !hasGrantOn(client, message.topic())
+                || grantsOf(client, message.topic()).test(Optional.empty())) {
+            return Optional.empty();
+        }
+        PublishRules.checkTopicNames(message.topic(), message.responseTopic());
+        return Optional.of(new Authorized(
+                client,
+                message,
+                Keys.ofPublisher(client.id()),
+                Metadata.NONE,
+                /* isReplayed= */ false,
+                RetainedScope.TOPIC_NAME));
     }
 
     /** Counts the values that a rule has not found, unless the message has the user property in their place. */

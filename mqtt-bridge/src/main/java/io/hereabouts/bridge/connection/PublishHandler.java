@@ -203,30 +203,51 @@ final class PublishHandler implements PublishIntake {
 
     private CompletableFuture<Void> publish(Packet packet, PublishRule.@Nullable Match rule, @Nullable String area)
             throws RefusedException {
-        Authorized authorized =
-                chargeIfClearing(packet.message(), () -> reader.applyRuleAndAuthorize(client, packet.message(), rule));
+        Optional<Authorized> clearing = reader.clearingOfEntities(client, packet.message(), rule);
+        if (clearing.isPresent()) {
+            return clearEntities(packet.id(), clearing.get());
+        }
+        Authorized authorized = reader.applyRuleAndAuthorize(client, packet.message(), rule);
         return place(authorized, rule != null && rule.locatesClient(), area, publication -> {
             publishing.checkRetained(client.chargedUser(), authorized.key(), publication);
-            return write(packet.id(), packet.message(), authorized.key(), publication);
+            return write(
+                    packet.id(), packet.message(), authorized.key(), publication, replacedBy(authorized, publication));
         });
+    }
+
+    /** Writes the empty message for each entity that it clears, and succeeds even if there is none. */
+    private CompletableFuture<Void> clearEntities(int packetId, Authorized clearing) throws RefusedException {
+        publishing.checkAvailable(clearing.message().qos());
+        Publication empty = reader.record(clearing, new Placement(null, /* byRule= */ false, null));
+        List<RetainedKey> keys = replacedBy(clearing, empty);
+        return keys.isEmpty()
+                ? DONE
+                : write(packetId, clearing.message(), keys.get(0).entity(), empty, keys.subList(1, keys.size()));
     }
 
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
     private CompletableFuture<Void> publishDerived(
             ApplicationMessage message, Metadata metadata, PublishRule.Match rule) throws RefusedException {
-        Authorized authorized = chargeIfClearing(message, () -> reader.authorize(client, message, metadata));
+        Authorized authorized = reader.authorize(client, message, metadata);
         String key = authorized.key();
         return place(
                 authorized,
                 rule.locatesClient(),
                 /* area= */ null,
-                publication ->
-                        write(0, message, key, publishing.retainedIfItFits(client.chargedUser(), key, publication)));
+                publication -> {
+                    Publication fitting = publishing.retainedIfItFits(client.chargedUser(), key, publication);
+                    return write(0, message, key, fitting, replacedBy(authorized, fitting));
+                });
     }
 
-    /** Runs a step, which for an empty retained message can search all retained messages of its topic name. */
-    private <T> T chargeIfClearing(ApplicationMessage message, PublishQuota.Step<T> step) throws RefusedException {
-        return message.retain() && !message.payload().hasRemaining() ? quota.applyRule(message, step) : step.run();
+    /** An empty message can search all retained messages of its topic name, so that is charged to the CPU quota. */
+    private List<RetainedKey> replacedBy(Authorized authorized, Publication publication) throws RefusedException {
+        if (!publication.getRetain()) {
+            return List.of();
+        }
+        return publication.getPayload().hasRemaining()
+                ? reader.replacedBy(authorized, publication)
+                : quota.applyRule(authorized.message(), () -> reader.replacedBy(authorized, publication));
     }
 
     private interface Write {
@@ -252,9 +273,7 @@ final class PublishHandler implements PublishIntake {
         }
         Placement own = reader.placement(authorized, area);
         Publication publication = reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized)));
-        List<RetainedKey> replaced = chargeIfClearing(authorized.message(), () -> reader.replacedBy(authorized));
-        CompletableFuture<Void> stored =
-                publishing.clearing().clear(client.chargedUser(), replaced, publication, write.of(publication));
+        CompletableFuture<Void> stored = write.of(publication);
         boolean isEntity = locatesClient && authorized.isAboutEntityOfRule();
         if (own.location() == null || !(isEntity || authorized.isAboutPublisher())) {
             return stored;
@@ -284,11 +303,14 @@ final class PublishHandler implements PublishIntake {
     }
 
     private CompletableFuture<Void> write(
-            int packetId, ApplicationMessage message, String key, Publication publication) {
+            int packetId, ApplicationMessage message, String key, Publication publication, List<RetainedKey> replaced) {
         int qos = publication.getQos();
+        String user = client.chargedUser();
         CompletableFuture<Void> stored = qos == 2
-                ? publishing.writeOnce(client.chargedUser(), received, packetId, message.checksum(), key, publication)
-                : publishing.write(client.chargedUser(), qos, key, publication);
+                ? publishing.writeOnce(user, received, packetId, message.checksum(), key, publication, replaced)
+                : publishing
+                        .clearing()
+                        .clear(user, replaced, publication, publishing.write(user, qos, key, publication));
         var unused = stored.whenComplete((done, failure) -> {
             // The write to Kafka is cancelled when another edge takes over the session. That is not counted as a
             // failure, because the client sends the message again to that edge.

@@ -126,15 +126,8 @@ public final class Devices {
                         message.getPublisher(),
                         Objects.requireNonNullElse(will.user(), ""),
                         message.getEventTime()));
-        boolean isOfRule = rule != null && rule.isAboutEntity();
-        if (Keys.isEntity(will.key())) {
-            return isOfRule ? RetainedScope.ENTITY_OF_RULE : RetainedScope.OWN_ENTITY;
-        }
-        return rule != null
-                        && isOfRule
-                        && !rule.isEntityOfTopic()
-                        && message.getPayload().hasRemaining()
-                ? RetainedScope.OWN_ENTITY
-                : RetainedScope.TOPIC_NAME;
+        boolean hasEntity = Keys.isEntity(will.key());
+        boolean isNamed = hasEntity && (rule == null || !rule.isAboutEntity());
+        return RetainedScope.of(isNamed, hasEntity, !message.getPayload().hasRemaining(), rule);
     }
 }

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The records of the first PUBLISH in a {@link RequestQueue}, and how many of them have been written. A record that
- * fails at once ends the PUBLISH, so nothing is derived from a refused message. Confined to the connection's event loop.
+ * fails at once ends the PUBLISH, so nothing is derived from a refused message. Confined to the connection's event
+ * loop.
  */
 final class PublishInProgress {
 

@@ -31,7 +31,9 @@ final class PublishRate {
         }
     }
 
-    /** Notes that the client has left. Its user's next CONNECT waits for the delayed record, or queues would pile up. */
+    /**
+     * Notes that the client has left. Its user's next CONNECT waits for the delayed record, or queues would pile up.
+     */
     void clientLeft() {
         hasLeft = true;
         if (quota != null && due != NOT_RESERVED) {

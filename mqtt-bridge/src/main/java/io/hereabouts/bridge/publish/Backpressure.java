@@ -300,8 +300,8 @@ public final class Backpressure {
          * called during the wait.
          *
          * @param bytes the size of the PUBLISH that has to wait
-         * @return completes when {@link #tryAcquire} will succeed for this size. That happens on any thread while a lock
-         *     is held, so a dependent action must only schedule its work.
+         * @return completes when {@link #tryAcquire} will succeed for this size. That happens on any thread while a
+         *     lock is held, so a dependent action must only schedule its work.
          */
         public CompletableFuture<Void> awaitTurn(long bytes) {
             var ready = new CompletableFuture<Void>();

@@ -269,6 +269,8 @@ public final class Publishing {
     /**
      * Writes a PUBLISH of QoS 2 like {@link #write}. If the session is persistent, the write waits until the session
      * has stored the packet id. The result fails at once if too many QoS 2 publications are waiting for Kafka.
+     *
+     * @param replaced the retained messages to clear. These writes wait too, so that they keep their order.
      */
     public CompletableFuture<Void> writeOnce(
             @Nullable String user,
@@ -276,22 +278,27 @@ public final class Publishing {
             int packetId,
             int checksum,
             String key,
-            Publication publication) {
+            Publication publication,
+            List<RetainedKey> replaced) {
         Supplier<CompletableFuture<Void>> write = () -> session.accept(
                 packetId,
                 checksum,
                 key,
                 publication.getPublicationId(),
-                id -> send(
+                id -> clearing.clear(
                         user,
-                        2,
-                        key,
-                        id.equals(publication.getPublicationId())
-                                ? publication
-                                : Publication.newBuilder(publication)
-                                        .setPublicationId(id)
-                                        .build(),
-                        /* isWill= */ false));
+                        replaced,
+                        publication,
+                        send(
+                                user,
+                                2,
+                                key,
+                                id.equals(publication.getPublicationId())
+                                        ? publication
+                                        : Publication.newBuilder(publication)
+                                                .setPublicationId(id)
+                                                .build(),
+                                /* isWill= */ false)));
         int bytes = DecodedSize.of(publication, Framing.encode(publication).length) + WAITING_BYTES;
         if (!session.hasMemoryFor(packetId) || !unstoredQos2.tryAdd(user, bytes)) {
             return CompletableFuture.failedFuture(new TimeoutException("the buffer for QoS 2 is full"));

@@ -32,14 +32,20 @@ public final class RetainedClearing {
     private static final String OPERATOR = "hereabouts-operator";
 
     // These limits on one empty message bound its work on an event loop, and its burst in the producer's buffer.
-    private static final int MAX_EXAMINED = 10_000;
+    public static final int MAX_EXAMINED = 10_000;
     private static final int MAX_CLEARED = 1_000;
+
+    /** The limit for a will is lower, because wills are published on the edge loop, and many can be due at once. */
+    public static final int MAX_EXAMINED_BY_WILL = 100;
+
+    /** The number of keys that one device can have on a topic name: without an entity, an old one and a new one. */
+    private static final int FEW = 3;
 
     /** Waits until the edge has read its own write back from Kafka, which normally takes milliseconds. */
     private static final Executor AFTER_READ_BACK =
             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
 
-    /** A write that adds a key or clears it. */
+    /** A write that adds a key or clears it. Its future tells it from a later write of the same key. */
     private record Change(boolean clears, CompletableFuture<Void> stored) {}
 
     /** Writes a publication as {@link Publishing#write} does. */
@@ -86,30 +92,38 @@ public final class RetainedClearing {
      * Returns the other retained messages that a message with RETAIN replaces or clears. Must be called before that
      * message is written.
      *
+     * @param message the message, of which only the topic name, the publisher and the payload's length matter
+     * @param key the message's key in the Kafka topic {@code publications}
+     * @param examined the number of retained messages that an empty message examines at most
      * @param permitted tests whether the client may publish to the topic name about an entity, or without an entity
      */
     public List<RetainedKey> replacedBy(
-            RetainedKey own, boolean isEmpty, RetainedScope scope, Predicate<Optional<EntityId>> permitted) {
-        if (scope == RetainedScope.OWN_ENTITY) {
+            Publication message,
+            String key,
+            RetainedScope scope,
+            int examined,
+            Predicate<Optional<EntityId>> permitted) {
+        if (!message.getRetain() || scope == RetainedScope.OWN_ENTITY) {
             return List.of();
         }
+        var own = new RetainedKey(message.getTopic(), key);
         boolean isWhole = scope == RetainedScope.TOPIC_NAME;
+        boolean clearsAll = isWhole && !message.getPayload().hasRemaining();
         // The key without an entity sorts first.
-        List<RetainedKey> found = keysOf(own.topic(), isWhole && isEmpty ? MAX_EXAMINED : 2);
+        List<RetainedKey> found = keysOf(own.topic(), clearsAll ? examined : FEW);
+        // An interrupted replacement can have left two messages of one device, under its old and its new entity.
+        Predicate<RetainedKey> isLeftOver = other -> Keys.isEntity(key)
+                && sink.retainedMessage(other)
+                        .filter(earlier -> earlier.getPublisher().equals(message.getPublisher()))
+                        .isPresent();
         return found.stream()
-                .filter(key -> !Keys.isEntity(key.entity()) || (isWhole && (isEmpty || found.size() == 1)))
-                .filter(key -> !key.equals(own) && permitted.test(key.entityId()))
+                .filter(other -> !other.equals(own))
+                .filter(other -> clearsAll
+                        || !Keys.isEntity(other.entity())
+                        || (isWhole && (found.size() == 1 || isLeftOver.test(other))))
+                .filter(other -> permitted.test(other.entityId()))
                 .limit(MAX_CLEARED)
                 .toList();
-    }
-
-    /** Returns the first entity that has a retained message on the topic name and is permitted. */
-    public Optional<EntityId> firstEntity(String topic, Predicate<Optional<EntityId>> permitted) {
-        return keysOf(topic, MAX_EXAMINED).stream()
-                .map(RetainedKey::entityId)
-                .filter(permitted)
-                .flatMap(Optional::stream)
-                .findFirst();
     }
 
     private List<RetainedKey> keysOf(String topic, int limit) {
@@ -136,12 +150,12 @@ public final class RetainedClearing {
     /**
      * Clears the messages that {@link #replacedBy} has returned for a publication.
      *
-     * @param stored the write of that publication
+     * @param stored the write of that publication, which has just begun. If it has failed, nothing is cleared.
      * @return completes when the publication and all empty messages are stored
      */
     public CompletableFuture<Void> clear(
             @Nullable String user, List<RetainedKey> replaced, Publication by, CompletableFuture<Void> stored) {
-        if (replaced.isEmpty()) {
+        if (replaced.isEmpty() || stored.isCompletedExceptionally()) {
             return stored;
         }
         Publication empty = empty(by.getPayload().hasRemaining() ? REPLACEMENT : by.getPublisher(), by.getEventTime())

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Simulates the connections of one client id, from their sockets to Kafka's producer. The client publishes at each QoS,
- * closes its socket, and takes over from itself. Meanwhile rules, lookups, Kafka and the session's commits are slow, and
- * backpressure and a rate limit apply. The seed decides everything, and time is simulated.
+ * closes its socket, and takes over from itself. Meanwhile rules, lookups, Kafka and the session's commits are slow,
+ * and backpressure and a rate limit apply. The seed decides everything, and time is simulated.
  */
 class RequestQueueSimulationTest {
 

@@ -137,4 +137,15 @@ public record Reading(Publication publication, long time, boolean hasDeviceTime,
     private static long combine(long first, long second) {
         return HASH.hashLong(HASH.hashLong(first).asLong() + second).asLong();
     }
+
+    /**
+     * Returns whether the publication only clears a retained message. It then says nothing about its entity, which may
+     * be long gone. An empty will reports the end of a connection, and an empty result the end of an aggregate.
+     */
+    public boolean onlyClears(boolean isWill) {
+        return publication.getRetain()
+                && !publication.getPayload().hasRemaining()
+                && !isWill
+                && !TrackerTopics.isAggregate(publication.getTopic());
+    }
 }

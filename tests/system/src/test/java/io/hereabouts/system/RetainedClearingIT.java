@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.CommandResult;
@@ -111,12 +112,44 @@ class RetainedClearingIT {
         retain(device, "gps/all", "trailer", "entity", "trailer/1");
         assertThat(retained("gps/all")).containsExactlyInAnyOrder("{\"id\":7}", "{\"id\":8}", "trailer");
 
-        retain(client("van").connect(), "gps/all", "");
+        MqttTestClient van = client("van").connect();
+        retain(van, "gps/all", "");
+        retain(van, "gps/all", "");
         assertThat(retained("gps/all")).containsExactlyInAnyOrder("{\"id\":8}", "trailer");
 
         var unused = device.publishAsync(message("gps/all", "{\"id\":9}"));
         retain(device, "gps/all", "");
         assertThat(retained("gps/all")).isEmpty();
+    }
+
+    @Test
+    void shouldNotLetAClearingOvertakeAMessageOfQos2InAPersistentSession() {
+        MqttTestClient gateway = client("admin").startSession(3_600);
+
+        Stream.of(message("gps/all", "old", "entity", "van/7"), message("gps/all", ""))
+                .map(each -> gateway.publishAsync(
+                        each.extend().qos(MqttQos.EXACTLY_ONCE).build()))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertThat(retained("gps/all")).isEmpty();
+    }
+
+    @Test
+    void shouldKeepOneMessageIfAWillHasTheEntityOfAnEarlierRule() throws Exception {
+        useRule("{topic: 'gps/{id}', entity: 'van/{id}'}", "van/probe");
+        MqttTestClient dying = client("admin");
+        dying.blocking().connectWith().willPublish(message("gps/7", "offline")).send();
+        useRule("{topic: 'gps/{id}', entity: 'truck/{id}'}", "truck/probe");
+        retain(dying, "gps/7", "online");
+
+        dying.blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(retained("gps/7")).containsExactly("offline"));
     }
 
     @Test

@@ -102,13 +102,13 @@ public record Report(
     /**
      * Returns whether the tracker applies this publication to the state of its entity. It ignores its own events, the
      * test messages of {@code hereabouts doctor}, and publications with a geofence, which restricts who may see them.
-     * It also ignores a message that only clears a retained message, because the entity itself may be long gone.
+     * It also ignores a message that only clears a retained message.
      */
     public boolean changesState() {
         return !TrackerTopics.isEvent(topic())
                 && !topic().startsWith(TrackerTopics.DOCTOR)
                 && publication().getGeofence() == null
-                && (publication().getPayload().hasRemaining() || !publication().getRetain() || isWill || isResult());
+                && !reading.onlyClears(isWill);
     }
 
     /** Returns this report without the parts that can make an entity's state too large. */
