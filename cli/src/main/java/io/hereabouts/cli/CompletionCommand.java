@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
             "Prints a script that completes commands in bash and zsh.",
             "Source the script in your ~/.bashrc or ~/.zshrc, and write it again after an upgrade."
         },
-        footer = "hereabouts completion >~/.hereabouts-completion")
+        footer = "hereabouts completion > ~/.hereabouts-completion")
 final class CompletionCommand implements Runnable {
 
     @Spec
