@@ -9,7 +9,7 @@ import java.util.Locale;
 public enum DropReason {
     KAFKA("Kafka did not acknowledge the publication"),
     REFUSED("the publication was refused, and QoS 0 and MQTT 3 have no reason code to report that"),
-    CONNECTION_CLOSED("the publisher's connection was closing before the edge could process the publication"),
+    CONNECTION_CLOSED("the publisher's connection had closed, and the publication of QoS 0 was not written in time"),
     RETENTION("Kafka deleted records before they were read"),
     LOST_IN_KAFKA("Kafka has lost an unknown number of records, which count as one message"),
     CLIENT_QUEUE_FULL("the client's queue at the edge is full"),
