@@ -86,6 +86,12 @@ public interface ClientTransport {
     void disconnect(ReasonCode code, String reason);
 
     /**
+     * Disconnects the client because another connection has its client id. The messages that the client has sent are
+     * still read and written, but at most for the timeout. A further call can only shorten that time.
+     */
+    void takeOver(String reason, Duration timeout);
+
+    /**
      * Shortens the time that the waiting messages of a closed connection have, which is {@code edge.publish-timeout} at
      * first. Call it after {@link #disconnect}.
      */

@@ -41,9 +41,6 @@ final class Connection implements ClientConnection, ClientTransport.Listener {
     /** The tasks to run when the connection closes. Confined to the connection's event loop. */
     private final List<Runnable> onClose = new ArrayList<>(2);
 
-    /** Confined to the edge loop. */
-    private boolean isTakenOver;
-
     Connection(
             Client client,
             ClientTransport transport,
@@ -123,12 +120,8 @@ final class Connection implements ClientConnection, ClientTransport.Listener {
     }
 
     @Override
-    public void takenOver(String reason) {
-        if (!isTakenOver) {
-            isTakenOver = true;
-            refusals.count(client, "connection", "taken_over", ReasonCode.SESSION_TAKEN_OVER, reason);
-            transport.disconnect(ReasonCode.SESSION_TAKEN_OVER, reason);
-        }
+    public void takenOver(String reason, Duration timeout) {
+        transport.takeOver(reason, timeout);
     }
 
     @Override

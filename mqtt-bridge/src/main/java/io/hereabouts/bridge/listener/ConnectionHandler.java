@@ -30,6 +30,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     /** The time from the start of a connection until its CONNECT must have arrived, including all handshakes. */
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
+    /** The interval at which a takeover checks whether the earlier connection has been read to its end. */
+    private static final Duration TAKEOVER_CHECK = Duration.ofMillis(100);
+
+    /** The longest time that a will waits until Kafka has stored the last messages of its connection. */
+    private static final Duration WILL_TIMEOUT = Duration.ofSeconds(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
     /** Receives the reason for which the listener closes a connection, as a metric's tag and as a sentence. */
@@ -75,7 +82,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     /** The fields of the CONNECT that are needed later. The others, such as the password and the will, are not kept. */
     private record Terms(
-            String client, boolean hasAssignedId, MqttProtocol protocol, int keepAliveSeconds, int receiveMaximum) {
+            String client,
+            boolean hasAssignedId,
+            MqttProtocol protocol,
+            int keepAliveSeconds,
+            int receiveMaximum,
+            boolean hasWill) {
         @Nullable
         String assignedId() {
             return hasAssignedId ? client : null;
@@ -102,6 +114,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     private PacketReader.ClaimedNames names = new PacketReader.ClaimedNames("", "");
     private boolean isReported;
     private boolean exceedsMemory;
+    private boolean hasFailed;
+    private OptionalLong takeoverDeadline = OptionalLong.empty();
     private @Nullable Terms terms;
     private @Nullable Listener listener;
     private @Nullable Accepted accepted;
@@ -186,7 +200,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
                 connect.hasAssignedId(),
                 packet.protocol(),
                 connect.keepAliveSeconds(),
-                packet.receiveMaximum());
+                packet.receiveMaximum(),
+                packet.will().isPresent());
         expirySeconds = packet.expirySeconds();
         if (!writer.fitsConnack(terms.assignedId())) {
             throw new InvalidPacketException(ReasonCode.PACKET_TOO_LARGE, "the Maximum Packet Size is too small");
@@ -259,7 +274,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     public void admit(Listener admitted) {
         writer.executeIfOpen(() -> {
             var free = clients.add(
-                    Objects.requireNonNull(terms).client(), () -> writer.executeIfOpen(this::takenOver), ended);
+                    Objects.requireNonNull(terms).client(),
+                    () -> takeOver("another connection has the same client id", publishTimeout),
+                    ended);
             if (free.isEmpty()) {
                 refuse(
                         "max_connections",
@@ -276,12 +293,38 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         });
     }
 
-    private void takenOver() {
-        String detail = "another connection has the same client id";
-        close(ReasonCode.SESSION_TAKEN_OVER, detail);
-        if (disconnect == null) {
-            report("taken_over", detail);
+    @Override
+    public void takeOver(String reason, Duration timeout) {
+        writer.execute(() -> {
+            boolean isFirst = takeoverDeadline.isEmpty();
+            long deadline = channel.eventLoop().ticker().nanoTime() + timeout.toNanos();
+            if (isFirst || deadline - takeoverDeadline.getAsLong() < 0) {
+                takeoverDeadline = OptionalLong.of(deadline);
+            }
+            if (isFirst || state == State.ENDED) {
+                closeWhenRead(reason);
+            }
+        });
+    }
+
+    /**
+     * Closes a connection that is taken over, once the bytes that wait in its socket have been read. They may be the
+     * last messages and the DISCONNECT of a client that has reconnected at once.
+     */
+    private void closeWhenRead(String reason) {
+        long left =
+                takeoverDeadline.orElseThrow() - channel.eventLoop().ticker().nanoTime();
+        if (state == State.ACCEPTED && left > 0 && framer.isBehind()) {
+            var unused = writer.schedule(TAKEOVER_CHECK, () -> closeWhenRead(reason));
+            return;
         }
+        if (state != State.ENDED) {
+            close(ReasonCode.SESSION_TAKEN_OVER, reason);
+            if (disconnect == null) {
+                report("taken_over", reason);
+            }
+        }
+        dropQueueAfter(Duration.ofNanos(Math.max(0, left)));
     }
 
     @Override
@@ -430,6 +473,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             } else {
                 LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             }
+            hasFailed = true;
             writer.close();
         } else {
             LOG.error("Failed to serve the connection from {}", address(), cause);
@@ -442,7 +486,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     public void channelInactive(ChannelHandlerContext ctx) {
         if (state == State.ACCEPTED
                 && disconnect == null
-                && Objects.requireNonNull(accepted).keepAlive().wasPausedRecently()) {
+                && mayHaveUnreadBytes(Objects.requireNonNull(accepted).keepAlive())) {
             LOG.warn(
                     "The connection of client {} was lost under backpressure; its unread messages of QoS 0 are lost",
                     Objects.requireNonNull(terms).client());
@@ -450,6 +494,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         end();
         // The queue stays charged to its user for as long as it outlives the socket.
         var unused = ended.thenRun(memory::release);
+    }
+
+    /** A connection that has ended without a failure and outside a pause has been read to its end. */
+    private boolean mayHaveUnreadBytes(KeepAlive keepAlive) {
+        return keepAlive.wasPausedRecently() && (hasFailed || framer.isPaused());
     }
 
     /** Stops reading and writing. The queue goes on, and the will and the next connection wait for it. */
@@ -468,7 +517,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         accepted.keepAlive().cancel();
         accepted.outgoing().report();
         try {
-            accepted.requests().close(this::reportEnd);
+            accepted.requests().close(this::queueEnded);
         } finally {
             dropQueueAfter(publishTimeout);
         }
@@ -482,23 +531,39 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     private void dropQueueAfter(Duration timeout) {
         if (accepted != null) {
-            accepted.requests().dropAfter(timeout, () -> queueTimedOut(timeout));
+            accepted.requests().dropAfter(timeout, this::queueTimedOut);
         }
     }
 
-    private void queueTimedOut(Duration timeout) {
+    private void queueTimedOut() {
         // An earlier reason for closing the connection must not hide this loss.
         isReported = false;
-        report(
-                "queue_timeout",
-                "the last messages of the closed connection were not written within " + timeout.toMillis() + " ms");
+        report("queue_timeout", "the last messages of the closed connection were not written in time");
+    }
+
+    /** A will could still overtake the written messages, because QoS 2 has a producer of its own. */
+    private void queueEnded() {
+        CompletableFuture<?> stored =
+                Objects.requireNonNull(accepted).incoming().lastWrites();
+        if (stored.isDone()
+                || isNormalDisconnect()
+                || !Objects.requireNonNull(terms).hasWill()) {
+            reportEnd();
+        } else {
+            var unused = CompletableFuture.anyOf(stored, writer.after(WILL_TIMEOUT))
+                    .whenComplete((done, failure) -> writer.execute(this::reportEnd));
+        }
+    }
+
+    private boolean isNormalDisconnect() {
+        return disconnect != null && disconnect.isNormal();
     }
 
     /** Tells the edge that the connection has ended, and lets the next connection of the client id proceed. */
     private void reportEnd() {
         try {
             if (listener != null) {
-                listener.closed(disconnect != null && disconnect.isNormal(), expirySeconds);
+                listener.closed(isNormalDisconnect(), expirySeconds);
             }
         } finally {
             ended.complete(null);

@@ -56,6 +56,10 @@ final class IncomingPublishes {
     /** Completes at the next answer, or at the end of the connection. */
     private CompletableFuture<Void> nextAnswer = DONE;
 
+    // The latest write to each of the two producers.
+    private CompletableFuture<Void> lastOfQos0Or1 = DONE;
+    private CompletableFuture<Void> lastOfQos2 = DONE;
+
     private @Nullable Future<?> timer;
     private int pendingReleases;
 
@@ -135,6 +139,11 @@ final class IncomingPublishes {
     void acknowledgeWhen(Inbound.Publish publish, CompletableFuture<Void> stored) {
         isWriting = false;
         int qos = publish.message().qos();
+        if (!stored.isDone() && qos == 2) {
+            lastOfQos2 = stored;
+        } else if (!stored.isDone()) {
+            lastOfQos0Or1 = stored;
+        }
         if (qos == 0) {
             if (whenDrained != null && unanswered.isEmpty()) {
                 whenDrained.run();
@@ -156,6 +165,11 @@ final class IncomingPublishes {
         if (unanswered.size() == 1) {
             answer();
         }
+    }
+
+    /** Returns a future that is done when the latest message of each QoS is stored or has failed. */
+    CompletableFuture<?> lastWrites() {
+        return CompletableFuture.allOf(lastOfQos0Or1, lastOfQos2);
     }
 
     /** Processes a PUBREL, and sends the PUBCOMP once the release is stored. */

@@ -50,6 +50,7 @@ final class PacketFramer extends ByteToMessageDecoder {
     private boolean isStopped;
     private boolean awaitsTurn;
     private long bytesInTurn;
+    private boolean hasReadSinceCheck;
 
     PacketFramer(int maxPacketBytes, MqttDecoder decoder) {
         this.maxPacketBytes = maxPacketBytes;
@@ -86,7 +87,22 @@ final class PacketFramer extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
         bytesInTurn = 0;
+        hasReadSinceCheck = true;
         super.channelRead(ctx, bytes);
+    }
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /**
+     * Returns whether more bytes probably wait in the socket: reading pauses, or a packet is incomplete and bytes have
+     * arrived since the last call.
+     */
+    boolean isBehind() {
+        boolean isArriving = hasReadSinceCheck && actualReadableBytes() > 0;
+        hasReadSinceCheck = false;
+        return !isStopped && (isPaused || awaitsTurn || isArriving);
     }
 
     /** Counts the size of a decoded packet toward the end of this turn. */

@@ -63,8 +63,12 @@ public interface ClientConnection extends Link {
      */
     void refuse(String tag, ReasonCode code, String reason);
 
-    /** Disconnects the client, because another edge has claimed its client id. Only the first call has an effect. */
-    void takenOver(String reason);
+    /**
+     * Disconnects the client, because another edge has claimed its client id.
+     *
+     * @param timeout the time that is left to the client's last messages. A further call can only shorten it.
+     */
+    void takenOver(String reason, Duration timeout);
 
     /** Limits the time for which the messages of a disconnected client may still wait to be written. */
     void dropLastMessagesAfter(Duration timeout);

@@ -283,8 +283,8 @@ final class HandOver {
             // A connection that has no CONNACK yet is refused by Connects instead.
             if (own.state() == SessionState.ONLINE) {
                 String to = owner.map(claim -> "edge " + claim.edge()).orElse("another edge");
-                session.connection.takenOver("the client has connected to " + to);
-                session.connection.dropLastMessagesAfter(deleted ? Duration.ZERO : LAST_MESSAGES_TIMEOUT);
+                session.connection.takenOver(
+                        "the client has connected to " + to, deleted ? Duration.ZERO : LAST_MESSAGES_TIMEOUT);
                 if (!deleted) {
                     return;
                 }

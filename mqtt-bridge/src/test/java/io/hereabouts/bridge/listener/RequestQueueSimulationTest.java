@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.listener;
 
 import static io.hereabouts.bridge.listener.ClientBytes.DISCONNECT;
-import static io.hereabouts.bridge.listener.ClientBytes.connect;
 import static io.hereabouts.bridge.listener.ClientBytes.pubrel;
 import static io.hereabouts.testkit.mqtt.PacketNotation.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -157,7 +156,6 @@ class RequestQueueSimulationTest {
         runEventLoops();
 
         assertThat(writes).hasSize(1);
-        assertThat(current().hasEnded).isTrue();
     }
 
     @Test
@@ -295,7 +293,7 @@ class RequestQueueSimulationTest {
         int item = publication.getTopic().equals("item") ? Integer.parseInt(payload.replaceAll("\\D", "")) : 0;
         var write = new Write(
                 packets.get(Integer.parseInt(number)), item, publication.getQos(), second, new CompletableFuture<>());
-        // A publication of QoS 2 is written after the next commit of its session, which the will waits for too.
+        // A publication of QoS 2 is written after the next commit of its session. A will waits for that only briefly.
         if (write.qos() < 2 && write.packet().connection().hasEnded) {
             overtaken.add(write);
         }
@@ -403,7 +401,7 @@ class RequestQueueSimulationTest {
 
     /** One connection, with the part of the client that uses it. */
     private final class Connection implements ClientTransport.Listener {
-        final ScriptedConnection ends = edge.open(connect("c"));
+        final ScriptedConnection ends = edge.open(bytes("CONNECT { 'MQTT' 05 04 0000 {} 'c' {} 'will' '' }"));
         private final ClientTransport transport = ends.transport();
         private final Deque<Message> awaitingAnswer = new ArrayDeque<>();
         private long bytesSent;

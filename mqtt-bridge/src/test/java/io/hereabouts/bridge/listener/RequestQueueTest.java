@@ -154,6 +154,48 @@ class RequestQueueTest {
     }
 
     @Test
+    void shouldReadWhatWaitsInTheSocketBeforeATakeover() {
+        CompletableFuture<Void> stored = edge.fillWriteBuffer();
+        client.send(repeat(5_000, publish(0, 0)), DISCONNECT);
+        ScriptedConnection next = edge.open(connect("c")).admit();
+        client.socket.advance(Duration.ofSeconds(1));
+        assertThat(client.socket.hasUnread()).isTrue();
+
+        stored.complete(null);
+
+        assertThat(client.events()).hasSize(5_001).endsWith("PUBLISH 0", "closed normally");
+        assertThat(next.events()).containsExactly("CONNECT", "opened");
+    }
+
+    @Test
+    void shouldEndATakeoverAtTheTimeoutAlthoughReadingStillPauses() {
+        var unused = edge.fillWriteBuffer();
+        client.send(repeat(5_000, publish(0, 0)));
+        ScriptedConnection next = edge.open(connect("c")).admit();
+        assertThat(client.written()).isEmpty();
+
+        client.socket.advance(ScriptedEdge.PUBLISH_TIMEOUT);
+
+        assertThat(client.written()).containsExactly("DISCONNECT SESSION_TAKEN_OVER");
+        assertThat(client.events()).containsOnly("dropped", "closed");
+        assertThat(next.events()).containsExactly("CONNECT", "opened");
+        assertThat(edge.refusals).containsExactly("taken_over", "queue_timeout");
+    }
+
+    @Test
+    void shouldDelayAWillUntilTheLastMessageIsStored() {
+        ScriptedConnection dying = edge.accepted(bytes("CONNECT { 'MQTT' 05 06 0000 {} 'dying' {} 'will' '' }"));
+        var kafka = new CompletableFuture<Void>();
+        dying.outcomes.add(kafka);
+        dying.send(publish(2, 1)).socket.closeByClient();
+        assertThat(dying.events()).containsExactly("PUBLISH 1");
+
+        kafka.complete(null);
+
+        assertThat(dying.events()).containsExactly("closed");
+    }
+
+    @Test
     void shouldLimitTheLastPacketsOfAClosedConnection() {
         CompletableFuture<Void> stored = edge.fillWriteBuffer();
         ScriptedConnection browser = edge.acceptedWebSocket("browser");
@@ -211,7 +253,7 @@ class RequestQueueTest {
         ClientTransport transport = client.transport();
         client.send(publish(0, 0), DISCONNECT).socket.closeByClient();
 
-        transport.dropLastMessagesAfter(Duration.ofSeconds(2));
+        transport.takeOver("", Duration.ofSeconds(2));
         assertThat(client.events()).isEmpty();
         client.socket.advance(Duration.ofSeconds(2));
 

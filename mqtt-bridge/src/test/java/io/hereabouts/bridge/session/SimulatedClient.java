@@ -358,7 +358,7 @@ final class SimulatedClient {
         }
 
         @Override
-        public void takenOver(String reason) {
+        public void takenOver(String reason, Duration timeout) {
             if (!closed) {
                 disconnect(ReasonCode.SESSION_TAKEN_OVER, reason);
             }
