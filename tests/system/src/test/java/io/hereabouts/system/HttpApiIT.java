@@ -397,7 +397,7 @@ class HttpApiIT {
                 "read-state", "GET (state|overview).*|POST state",
                 "read-history", "\\w+ (history|events).*",
                 "administer",
-                        "\\w+ (edges|routers|clients|subscriptions|devices|rules(?!/schema)).*"
+                        "\\w+ (edges|routers|clients|subscriptions|retained|devices|rules(?!/schema)).*"
                                 + "|POST state/forget|DELETE state/0");
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
         List<String> withoutPermission = new ArrayList<>();
