@@ -125,19 +125,11 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 log,
                 (subscriptions, fanOut) -> SharedSubscriptions.local(
                         loop, edgeMetrics, stored.peers(), fanOut, subscriptions, interests.groups(), log));
-        var retained = new RetainedMessages(
-                edgeConfig,
-                loop,
-                edgeMetrics,
-                journal,
-                log,
-                router,
-                subscribers.table(),
-                subscribers.outboxes(),
-                subscribers.fanOut());
+        var retained = new RetainedMessages(edgeConfig, lifecycle, edgeMetrics, journal, log, router, subscribers);
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
-        var dispatcher = subscribers.dispatchFrom(new DeliveryDispatcher.Start(position, store.end()), List.of());
+        var dispatcher = subscribers.dispatchFrom(
+                new DeliveryDispatcher.Start(position, store.end()), List.of(retained.moves()));
         var security = Security.withMembers(
                 lifecycle,
                 edgeConfig,

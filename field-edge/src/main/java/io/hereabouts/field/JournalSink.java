@@ -55,7 +55,12 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, Pub
         thread.execute(() -> {
             if (journal.publish(key, publication, isWill)) {
                 if (publication.getRetain()) {
-                    journal.chargeRetained(user, new RetainedKey(publication.getTopic(), key), bytes);
+                    journal.chargeRetained(
+                            user,
+                            new RetainedKey(publication.getTopic(), key),
+                            bytes
+                                    + Publishing.indexBytes(
+                                            publication.getLocation() != null, publication.getGeofence() != null));
                 }
                 thread.afterSync(() -> synced.complete(null));
             } else {

@@ -1,14 +1,19 @@
 package io.hereabouts.field;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
+import io.hereabouts.bridge.Subscribers;
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
+import io.hereabouts.bridge.retained.RetainedMoves;
+import io.hereabouts.bridge.retained.RetainedPlaces;
 import io.hereabouts.bridge.retained.RetainedSenders;
+import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.RetainedSource;
@@ -16,6 +21,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.ParsedRow;
+import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -26,7 +32,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,9 +39,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Sends retained messages to the new subscriptions of a field edge. The journal keeps the last retained message of each
- * topic name and entity, regardless of its publisher, and this class indexes them in memory. A retained message that
- * the uplink sends later is delivered to the existing subscriptions that match. Confined to the edge loop.
+ * Sends retained messages to the new subscriptions of a field edge, and to its subscribers that move. The journal keeps
+ * the last retained message of each topic name and entity, regardless of its publisher, and this class indexes them in
+ * memory. A retained message that the uplink sends later is delivered to the existing subscriptions that match.
+ * Confined to the edge loop.
  */
 final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
@@ -48,19 +54,12 @@ final class RetainedMessages implements RetainedSource {
         final JournalStore.Row row;
         final RelayedPublication relayed;
         final RecordRef ref;
-        final int geofenceCharacters;
 
         Retained(ParsedRow parsed, Routed routed) {
+            super(keyOf(parsed), routed.message());
             this.row = parsed.row();
             this.relayed = parsed.relayed();
             this.ref = routed.ref();
-            this.geofenceCharacters =
-                    Objects.toString(parsed.publication().getGeofence(), "").length();
-        }
-
-        @Override
-        protected int geofenceCharacters() {
-            return geofenceCharacters;
         }
 
         @Override
@@ -84,10 +83,10 @@ final class RetainedMessages implements RetainedSource {
     private final JournalLog log;
     private final LocalRouter router;
     private final SubscriptionTable subscriptions;
-    private final Outboxes outboxes;
-    private final FanOut fanOut;
     private final RetainedSenders senders;
+    private final RetainedMoves moves;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
+    private final RetainedPlaces byPlace = new RetainedPlaces();
 
     /**
      * Loads the retained messages. Reads the journal on the calling thread, so it must be called before the journal
@@ -95,31 +94,35 @@ final class RetainedMessages implements RetainedSource {
      */
     RetainedMessages(
             EdgeConfig config,
-            EdgeLoop loop,
+            EdgeLifecycle lifecycle,
             EdgeMetrics metrics,
             FieldJournal journal,
             JournalLog log,
             LocalRouter router,
-            SubscriptionTable subscriptions,
-            Outboxes outboxes,
-            FanOut fanOut) {
+            Subscribers subscribers) {
         this.names = config.names();
         this.log = log;
-        this.loop = loop;
+        this.loop = lifecycle.loop();
         this.router = router;
-        this.subscriptions = subscriptions;
-        this.outboxes = outboxes;
-        this.fanOut = fanOut;
+        this.subscriptions = subscribers.table();
         this.senders = new RetainedSenders(
                 subscriptions,
-                outboxes,
-                fanOut,
+                subscribers.clients(),
+                subscribers.outboxes(),
+                subscribers.fanOut(),
                 loop,
+                loop.clock(),
+                MONOTONIC,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
+        this.moves = RetainedMoves.start(lifecycle, byPlace, subscriptions, subscribers.clients(), senders);
         journal.forEachRetained(row -> ParsedRow.of(row, names)
-                .ifPresent(
-                        parsed -> byKey.put(key(parsed), new Retained(parsed, JournalLog.routed(parsed, List.of())))));
+                .ifPresent(parsed -> add(new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
+    }
+
+    private void add(Retained retained) {
+        byKey.put(retained.key(), retained);
+        byPlace.put(retained);
     }
 
     /** Returns a sorted view of the keys. Thread-safe. */
@@ -132,7 +135,7 @@ final class RetainedMessages implements RetainedSource {
         return Optional.ofNullable(byKey.get(key)).map(found -> found.message().publication());
     }
 
-    private static RetainedKey key(ParsedRow parsed) {
+    private static RetainedKey keyOf(ParsedRow parsed) {
         return new RetainedKey(parsed.publication().getTopic(), parsed.relayed().getKey());
     }
 
@@ -142,10 +145,12 @@ final class RetainedMessages implements RetainedSource {
      */
     void put(ParsedRow parsed, Routed routed) {
         if (!parsed.publication().getPayload().hasRemaining()) {
-            byKey.remove(key(parsed));
+            byKey.remove(keyOf(parsed));
+            byPlace.remove(keyOf(parsed));
             return;
         }
-        byKey.put(key(parsed), new Retained(parsed, routed));
+        var retained = new Retained(parsed, routed);
+        add(retained);
         if (parsed.relayed().getRetained()) {
             // This retained message from the uplink is new to this edge, so no subscription has received it.
             for (long handle : router.handles(parsed)) {
@@ -156,7 +161,7 @@ final class RetainedMessages implements RetainedSource {
                         subscription -> {
                             if (!subscription.isShared()
                                     && subscription.options().retainHandling() <= SEND_IF_NEW) {
-                                offer(subscription, routed);
+                                senders.offer(subscription, retained, routed.message());
                             }
                         });
             }
@@ -184,18 +189,16 @@ final class RetainedMessages implements RetainedSource {
         senders.restore(client);
     }
 
+    @Override
+    public RetainedMoves moves() {
+        return moves;
+    }
+
     private List<Retained> matching(Subscription subscription) {
         long now = loop.now();
         return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
                 .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.relayed))
                 .sorted(Comparator.comparingLong(each -> each.ref().offset()))
                 .toList();
-    }
-
-    private void offer(Subscription subscription, Routed routed) {
-        if (routed.ref().expiresAt() > loop.now()) {
-            fanOut.retained(subscription, routed.message())
-                    .ifPresent(recipient -> outboxes.offer(recipient, routed.ref(), routed.message(), loop.now()));
-        }
     }
 }

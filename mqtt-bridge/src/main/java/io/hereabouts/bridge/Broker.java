@@ -107,7 +107,7 @@ public final class Broker {
                 subscribers.shared,
                 wills,
                 lookup,
-                List.of(subscribers.activations, retained, authorizer, statuses));
+                List.of(subscribers.activations, retained, authorizer, retained.moves(), statuses));
         this.sessions = new SessionService(lifecycle, loop, store, sessionHandling, authorizer);
         lifecycle.health().checkReadiness(sessions::notReady);
         metrics.gauge("hereabouts.edge.sessions", sessions.directory()::sessions);

@@ -137,6 +137,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 generations,
                 interests,
                 subscribers.table(),
+                subscribers.clients,
                 subscribers.outboxes(),
                 subscribers.fanOut());
         var security = new Security(lifecycle, config, loop, metrics, interests, generations);
@@ -158,7 +159,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 retained.sink(),
                 security::isKnown);
         var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
-        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained));
+        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.moves()));
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));

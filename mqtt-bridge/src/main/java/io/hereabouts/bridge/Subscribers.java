@@ -85,6 +85,10 @@ public final class Subscribers {
         return subscriptions.table();
     }
 
+    public ClientTable clients() {
+        return clients;
+    }
+
     public FanOut fanOut() {
         return fanOut;
     }

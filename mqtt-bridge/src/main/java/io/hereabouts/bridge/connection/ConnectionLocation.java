@@ -13,6 +13,8 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.security.Acl;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client's next PUBLISH needs a new location at once, so this object is updated on the connection's event loop.
  * The location is then passed to the edge loop, which applies it to the subscriptions. If several updates arrive before
- * the edge loop runs, only the last is applied. Thread-safe.
+ * the edge loop runs, only the last is applied, unless retained messages can wait at the others. Thread-safe.
  */
 final class ConnectionLocation {
 
@@ -37,16 +39,23 @@ final class ConnectionLocation {
 
     private static final long ONE_FIX_MILLIS = 2_000;
 
+    /** The number of updates that can wait for the edge loop. A further update replaces the last of them. */
+    private static final int MAX_UNAPPLIED = 1_000;
+
+    /** @param location null to clear the location */
+    private record Update(@Nullable LastLocation location, CompletableFuture<Void> applied) {}
+
     private final EdgeLoop loop;
     private final InstantSource clock;
     private final Optional<Duration> maxAge;
     private final Function<@Nullable LastLocation, CompletableFuture<Void>> moveSubscriptions;
+    private final BooleanSupplier wantsEveryMove;
     private final Client client;
     private final @Nullable EntityLocations entities;
 
     // The following fields are guarded by this object's monitor.
     private @Nullable LastLocation last;
-    private @Nullable CompletableFuture<Void> scheduled;
+    private final Deque<Update> unapplied = new ArrayDeque<>(1);
     private @Nullable String firstEntity;
     private boolean isGateway;
 
@@ -61,6 +70,7 @@ final class ConnectionLocation {
      * the last location of the session. Must be called on the edge loop.
      *
      * @param moveSubscriptions called on the edge loop; see {@link SubscriptionService#move}
+     * @param wantsEveryMove see {@link SubscriptionService#wantsEveryMove}
      * @param entities null on a field edge, which knows neither the world model nor the latest state
      */
     ConnectionLocation(
@@ -69,6 +79,7 @@ final class ConnectionLocation {
             @Nullable LastLocation ofSession,
             Optional<Duration> maxAge,
             Function<@Nullable LastLocation, CompletableFuture<Void>> moveSubscriptions,
+            BooleanSupplier wantsEveryMove,
             @Nullable EntityLocations entities,
             EdgeLoop loop) {
         Optional<Location> fixed = client.acl().flatMap(Acl::pinned);
@@ -76,6 +87,7 @@ final class ConnectionLocation {
         this.clock = loop.clock();
         this.maxAge = maxAge;
         this.moveSubscriptions = moveSubscriptions;
+        this.wantsEveryMove = wantsEveryMove;
         this.client = client;
         this.entities = entities;
         this.last = fixed.map(LastLocation::pinned).orElse(ofSession);
@@ -271,18 +283,20 @@ final class ConnectionLocation {
     }
 
     private synchronized CompletableFuture<Void> schedule() {
-        if (scheduled == null) {
-            scheduled = loop.compose(this::apply);
+        LastLocation next = last == null ? null : last.withGateway(isGateway);
+        if (unapplied.size() >= (wantsEveryMove.getAsBoolean() ? MAX_UNAPPLIED : 1)) {
+            unapplied.add(new Update(next, unapplied.removeLast().applied()));
+        } else {
+            unapplied.add(new Update(next, loop.compose(this::applyNext)));
         }
-        return scheduled;
+        return unapplied.getLast().applied();
     }
 
-    private CompletableFuture<Void> apply() {
-        LastLocation next;
+    private CompletableFuture<Void> applyNext() {
+        Update next;
         synchronized (this) {
-            next = last == null ? null : last.withGateway(isGateway);
-            scheduled = null;
+            next = unapplied.remove();
         }
-        return moveSubscriptions.apply(next);
+        return moveSubscriptions.apply(next.location());
     }
 }

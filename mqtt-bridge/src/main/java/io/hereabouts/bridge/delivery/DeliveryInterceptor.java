@@ -20,7 +20,10 @@ public interface DeliveryInterceptor {
      */
     List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now);
 
-    /** Returns a test for the subscriptions that may receive the delivery, or null if all may. */
+    /**
+     * Returns a test for the subscriptions that may receive the delivery, or null if all may. The test is applied once
+     * to each subscription that matches the delivery.
+     */
     default @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
         return null;
     }

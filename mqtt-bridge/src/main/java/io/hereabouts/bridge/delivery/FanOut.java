@@ -108,9 +108,9 @@ public final class FanOut {
         boolean isForFieldEdges = RetainedClearing.isReplacement(publication);
         Consumer<Subscription> test = subscription -> {
             candidates[0]++;
-            if (included.test(subscription)
-                    && (!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
-                    && matches(subscription, message)) {
+            if ((!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
+                    && matches(subscription, message)
+                    && included.test(subscription)) {
                 (subscription.isShared() ? members : unshared).add(subscription);
             }
         };
@@ -210,7 +210,8 @@ public final class FanOut {
         });
     }
 
-    private void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {
+    /** Visits the subscriptions with this handle that match the message's topic name, and may match its place. */
+    public void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {
         String topic = message.publication().getTopic();
         int unfenced = message.geofence() == null ? 0 : table.countUnfenced(handle, topic);
         Optional<Set<String>> near = unfenced > MAX_WITHOUT_INDEX

@@ -48,8 +48,9 @@ public final class Publishing {
         SharedBudget retainedMemory();
 
         /**
-         * Returns by how many bytes the user's retained memory would grow if a record of this length were retained
-         * under the key. The result is negative if the record replaces a larger record of the same user.
+         * Returns by how many bytes the user's retained memory would grow if a record were retained
+         * under the key. Its size is its length plus its {@link #indexBytes}. The result is negative if the record
+         * replaces a larger record of the same user.
          */
         long growth(@Nullable String user, RetainedKey key, int bytes);
 
@@ -107,7 +108,7 @@ public final class Publishing {
         this.replayPermits = replayPermits;
         this.writer = writer;
         this.retained = retained;
-        this.clearing = new RetainedClearing(config.edge(), retained, this::writeAndCount);
+        this.clearing = new RetainedClearing(config.edge(), config.names(), retained, this::writeAndCount);
         this.rules = new PublishRules(config.names().entity(), known);
         this.willMark = new UserProperty(config.names().will(), "true");
     }
@@ -215,10 +216,14 @@ public final class Publishing {
         if (!publication.getRetain() || !publication.getPayload().hasRemaining()) {
             return 0;
         }
-        return Math.max(
-                0,
-                retained.growth(
-                        user, new RetainedKey(publication.getTopic(), key), Framing.encode(publication).length));
+        int bytes = Framing.encode(publication).length
+                + indexBytes(publication.getLocation() != null, publication.getGeofence() != null);
+        return Math.max(0, retained.growth(user, new RetainedKey(publication.getTopic(), key), bytes));
+    }
+
+    /** Returns the estimated memory that a retained message takes in the spatial indexes, in bytes. */
+    public static int indexBytes(boolean hasLocation, boolean hasGeofence) {
+        return (hasLocation ? 250 : 0) + (hasGeofence ? 1_000 : 0);
     }
 
     /** Reserves retained memory while a write is in flight, so that a burst cannot exceed the user's share. */
@@ -230,10 +235,7 @@ public final class Publishing {
         long growth = retainedGrowth(user, key, publication);
         retained.retainedMemory().add(user, growth);
         CompletableFuture<Void> stored = write.get();
-        clearing.writing(
-                new RetainedKey(publication.getTopic(), key),
-                !publication.getPayload().hasRemaining(),
-                stored);
+        clearing.writing(new RetainedKey(publication.getTopic(), key), publication, stored);
         return growth == 0
                 ? stored
                 : stored.whenComplete(
@@ -270,7 +272,7 @@ public final class Publishing {
     private CompletableFuture<Void> send(
             @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         return publication.getRetain()
-                ? retained.write(user, qos, key, publication, isWill)
+                ? retained.write(user, qos, key, clearing.withPlaceOfCleared(key, publication), isWill)
                 : writer.write(user, qos, key, publication, isWill);
     }
 

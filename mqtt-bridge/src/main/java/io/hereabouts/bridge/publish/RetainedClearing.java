@@ -1,11 +1,19 @@
 package io.hereabouts.bridge.publish;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Sha256;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableSet;
@@ -45,8 +53,15 @@ public final class RetainedClearing {
     private static final Executor AFTER_READ_BACK =
             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
 
-    /** A write that adds a key or clears it. Its future tells it from a later write of the same key. */
-    private record Change(boolean clears, CompletableFuture<Void> stored) {}
+    /**
+     * A write that adds a key or clears it. Its future tells it from a later write of the same key.
+     *
+     * @param place the place of the added message; null if the write clears the key
+     */
+    private record Change(@Nullable Place place, CompletableFuture<Void> stored) {}
+
+    /** @param isShown whether subscribers see the location, which they do not if the publication has borrowed it */
+    private record Place(@Nullable LonLat location, boolean isShown, @Nullable String geofence) {}
 
     /** Writes a publication as {@link Publishing#write} does. */
     interface Writer {
@@ -54,14 +69,16 @@ public final class RetainedClearing {
     }
 
     private final EdgeId edge;
+    private final UserPropertyNames names;
     private final Publishing.RetainedSink sink;
     private final Writer writer;
 
     /** The changes that the sink may not show yet. A client can clear a message right after it has published it. */
     private final ConcurrentNavigableMap<RetainedKey, Change> recent = new ConcurrentSkipListMap<>(RetainedKey.ORDER);
 
-    RetainedClearing(EdgeId edge, Publishing.RetainedSink sink, Writer writer) {
+    RetainedClearing(EdgeId edge, UserPropertyNames names, Publishing.RetainedSink sink, Writer writer) {
         this.edge = edge;
+        this.names = names;
         this.sink = sink;
         this.writer = writer;
     }
@@ -77,15 +94,77 @@ public final class RetainedClearing {
     }
 
     /** Records that a publication with RETAIN is being written. */
-    void writing(RetainedKey key, boolean clears, CompletableFuture<Void> stored) {
+    void writing(RetainedKey key, Publication publication, CompletableFuture<Void> stored) {
+        boolean clears = !publication.getPayload().hasRemaining();
         if (clears || recent.containsKey(key) || !sink.retainedKeys().contains(key)) {
-            var change = new Change(clears, stored);
+            var change = new Change(clears ? null : placeOf(publication), stored);
             recent.put(key, change);
             var unused = stored.whenComplete((done, failure) -> {
                 Executor when = clears || failure != null ? Runnable::run : AFTER_READ_BACK;
                 when.execute(() -> recent.remove(key, change));
             });
         }
+    }
+
+    /**
+     * Gives an empty publication the location and the geofence of the retained message that it clears, unless it has
+     * its own. The empty message then reaches the subscribers that the cleared message has reached. Any other
+     * publication is returned unchanged.
+     */
+    Publication withPlaceOfCleared(String entity, Publication publication) {
+        if (publication.getPayload().hasRemaining()) {
+            return publication;
+        }
+        var key = new RetainedKey(publication.getTopic(), entity);
+        return Optional.ofNullable(recent.get(key))
+                .map(Change::place)
+                .or(() -> sink.retainedMessage(key).map(this::placeOf))
+                .map(cleared -> withPlace(publication, cleared))
+                .orElse(publication);
+    }
+
+    private Publication withPlace(Publication publication, Place cleared) {
+        Publication placed = Publication.newBuilder(publication).build();
+        LonLat at = cleared.location();
+        if (at != null && !placeOf(publication).isShown()) {
+            // The location is no fix, because it says nothing about where the entity is now.
+            placed.put(
+                    "location",
+                    new LonLat(
+                            at.getLon(),
+                            at.getLat(),
+                            at.getAccuracy(),
+                            /* shown= */ false,
+                            ReportedLocation.NOT_MEASURED));
+            if (cleared.isShown()) {
+                placed.getUserProperties()
+                        .add(new UserProperty(names.location(), new Location(at.getLon(), at.getLat()).toString()));
+            }
+        }
+        String geofence = cleared.geofence();
+        if (geofence != null && publication.getGeofence() == null) {
+            placed.put("geofence", at == null ? geofence : centeredOn(at, geofence));
+        }
+        return placed;
+    }
+
+    /** Replaces {@code AROUND} with a circle, which stays in place if the empty message has another location. */
+    private static String centeredOn(LonLat center, String geofence) {
+        boolean isAround = geofence.strip().regionMatches(/* ignoreCase= */ true, 0, "AROUND", 0, "AROUND".length());
+        return isAround && GeofenceCodec.readSent(geofence) instanceof Geofence.Around around
+                ? "CIRCLE (%s %s, %s)"
+                        .formatted(
+                                Decimals.format(center.getLon()),
+                                Decimals.format(center.getLat()),
+                                Decimals.format(around.metres()))
+                : geofence;
+    }
+
+    private Place placeOf(Publication publication) {
+        LonLat at = publication.getLocation();
+        boolean isSent = publication.getUserProperties().stream()
+                .anyMatch(property -> property.getName().equals(names.location()));
+        return new Place(at, at != null && (at.getShown() || isSent), publication.getGeofence());
     }
 
     /**
@@ -144,7 +223,7 @@ public final class RetainedClearing {
 
     private boolean isBeingCleared(RetainedKey key) {
         Change change = recent.get(key);
-        return change != null && change.clears();
+        return change != null && change.place() == null;
     }
 
     /**

@@ -2,16 +2,13 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
-import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Location;
+import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +22,10 @@ final class Retained extends RetainedMessage {
     /** The estimated memory of the Java objects that hold one retained message, without its key and its value. */
     private static final int OVERHEAD_BYTES = 480;
 
-    private final RetainedKey key;
     private final RetainedVersion version;
     private final byte[] framed;
     private final RecordRef ref;
-    private final @Nullable Location location;
     private final @Nullable String user;
-    private final int geofenceCharacters;
 
     private Retained(
             RetainedKey key,
@@ -40,11 +34,8 @@ final class Retained extends RetainedMessage {
             RecordRef ref,
             Message message,
             @Nullable String user) {
+        super(key, message);
         this.user = user;
-        this.location = message.location();
-        this.geofenceCharacters =
-                Objects.toString(message.publication().getGeofence(), "").length();
-        this.key = key;
         this.version = version;
         this.framed = framed;
         this.ref = ref;
@@ -82,39 +73,15 @@ final class Retained extends RetainedMessage {
     /**
      * Returns the estimated memory of a retained message, in bytes.
      *
-     * @param framed the length of the Kafka record's value
+     * @param weight the message's {@link #weight}
      */
-    public static long bytes(RetainedKey key, int framed) {
-        return OVERHEAD_BYTES + 2L * (key.topic().length() + key.entity().length()) + framed;
+    public static long bytes(RetainedKey key, int weight) {
+        return OVERHEAD_BYTES + 2L * (key.topic().length() + key.entity().length()) + weight;
     }
 
-    @Nullable
-    Location location() {
-        return location;
-    }
-
-    @Override
-    protected int geofenceCharacters() {
-        return geofenceCharacters;
-    }
-
-    /**
-     * Returns false if the geofence certainly does not cover the message's location. A complex geofence is tested only
-     * by its bounding boxes, because no client's CPU quota is charged for this test.
-     */
-    @Override
-    boolean mayBeIn(@Nullable Geofence geofence) {
-        Location at = location;
-        if (at != null && geofence instanceof Area area) {
-            return area.isCheap()
-                    ? area.covers(at)
-                    : area.boxes().stream().anyMatch(box -> box.covers(at.lon(), at.lat()));
-        }
-        return geofence == null || at != null;
-    }
-
-    public RetainedKey key() {
-        return key;
+    /** Returns the length of the Kafka record's value, plus the memory for indexing the message by its place. */
+    int weight() {
+        return framed.length + Publishing.indexBytes(location() != null, hasGeofence());
     }
 
     @Override
@@ -139,7 +106,7 @@ final class Retained extends RetainedMessage {
     @Override
     public Message message() {
         try {
-            return Message.of(key.entity(), Framing.decode(framed, Publication.class), 0);
+            return Message.of(key().entity(), Framing.decode(framed, Publication.class), 0);
         } catch (UndecodableException e) {
             throw new IllegalStateException("Cannot decode a retained message that was valid earlier", e);
         }
@@ -147,6 +114,6 @@ final class Retained extends RetainedMessage {
 
     @Override
     public String toString() {
-        return key.topic() + " about " + key.entity() + " at " + position();
+        return key().topic() + " about " + key().entity() + " at " + position();
     }
 }

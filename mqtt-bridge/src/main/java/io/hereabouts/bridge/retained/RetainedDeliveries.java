@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
@@ -78,7 +77,6 @@ final class RetainedDeliveries {
     private final SubscriptionTable subscriptions;
     private final RetainedTable table;
     private final Outboxes outboxes;
-    private final FanOut fanOut;
     private final Executor loop;
     private final RetainedSenders senders;
     private final InstantSource clock;
@@ -102,18 +100,17 @@ final class RetainedDeliveries {
             SubscriptionTable subscriptions,
             RetainedTable table,
             Outboxes outboxes,
-            FanOut fanOut,
+            RetainedSenders senders,
             Executor loop,
             InstantSource clock,
             Consumer<RetainedLookup> reader) {
         this.subscriptions = subscriptions;
         this.table = table;
         this.outboxes = outboxes;
-        this.fanOut = fanOut;
         this.loop = loop;
         this.clock = clock;
         this.reader = reader;
-        this.senders = new RetainedSenders(subscriptions, outboxes, fanOut, loop, this::searchAgain);
+        this.senders = senders;
     }
 
     /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
@@ -143,16 +140,14 @@ final class RetainedDeliveries {
         return matches;
     }
 
-    /** Continues to send the retained messages of a restored session; see {@link RetainedSource#restored}. */
-    void restored(String client) {
-        senders.restore(client);
-    }
-
-    private CompletableFuture<List<Retained>> searchAgain(Subscription subscription) {
-        var request = new RetainedRequest(subscription, /* replaces= */ false);
-        var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
-        reader.accept(lookup);
-        return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));
+    /** Returns the search for subscriptions that are already active, which passes its lookups to the reader. */
+    static RetainedSenders.Search searchThrough(Consumer<RetainedLookup> reader) {
+        return subscription -> {
+            var request = new RetainedRequest(subscription, /* replaces= */ false);
+            var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
+            reader.accept(lookup);
+            return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));
+        };
     }
 
     private List<Retained> start(
@@ -223,12 +218,12 @@ final class RetainedDeliveries {
      * Sends each candidate (a retained message that subscriptions may have missed) to its subscriptions. Skips a
      * subscription that has received that message, or a newer one, live.
      */
-    public void deliver(List<RetainedCandidate> all, long now) {
-        all.forEach(each -> deliver(each, now));
+    public void deliver(List<RetainedCandidate> all) {
+        all.forEach(this::deliver);
         outboxes.flush();
     }
 
-    private void deliver(RetainedCandidate candidate, long now) {
+    private void deliver(RetainedCandidate candidate) {
         Retained retained = candidate.retained();
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
@@ -264,10 +259,7 @@ final class RetainedDeliveries {
             return;
         }
         Message message = retained.message();
-        for (Subscription subscription : to) {
-            fanOut.retained(subscription, message)
-                    .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, now));
-        }
+        to.forEach(subscription -> senders.offer(subscription, retained, message));
     }
 
     private Start startOf(Subscription subscription) {

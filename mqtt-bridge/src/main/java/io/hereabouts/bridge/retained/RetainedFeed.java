@@ -77,6 +77,9 @@ final class RetainedFeed {
 
     private final WaitingCandidates waiting = new WaitingCandidates();
 
+    /** The new messages that a moving subscriber may have missed; see {@link RetainedMoves#sendIfMissed}. */
+    private final WaitingCandidates waitingForMoves = new WaitingCandidates();
+
     /**
      * The subscriptions whose retained messages were not sent with their SUBSCRIBE, because the search was too slow or
      * found too many. These messages are sent later as candidates, for a few subscriptions at a time, which bounds the
@@ -204,6 +207,11 @@ final class RetainedFeed {
                 .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf()));
     }
 
+    /** Makes a new message a candidate for the subscribers that have moved while it was being retained. */
+    void changedDuringMoves(Retained retained) {
+        waitingForMoves.add(retained);
+    }
+
     /**
      * Handles the clearing of a retained message: discards the waiting candidates with the same topic name and entity
      * that are older than {@code clear}.
@@ -273,7 +281,7 @@ final class RetainedFeed {
     }
 
     public boolean isWaiting() {
-        return !waiting.isEmpty() || !deferred.isEmpty();
+        return !waiting.isEmpty() || !waitingForMoves.isEmpty() || !deferred.isEmpty();
     }
 
     /**
@@ -288,6 +296,11 @@ final class RetainedFeed {
                 .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis())
                 .sorted(Comparator.comparing(RetainedCandidate::retained, BY_POSITION))
                 .toList();
+    }
+
+    /** Removes and returns the candidates for moving subscribers that the routing watermark has passed. */
+    List<RetainedCandidate> dueForMoves(Predicate<Retained> routed) {
+        return waitingForMoves.removeDue(routed);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
@@ -30,8 +31,8 @@ final class RetainedLog {
         this.undecodable = undecodable;
     }
 
-    /** Applies a record to the table, and notifies the feed. */
-    void apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
+    /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
+    Optional<Retained> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
             Change change = apply(key, record, feed);
@@ -40,6 +41,7 @@ final class RetainedLog {
             } else {
                 outOfOrder.remove(key);
             }
+            return change == Change.APPLIED ? Optional.ofNullable(table.get(key)) : Optional.empty();
         } catch (UndecodableException e) {
             undecodable.run();
             LOG.warn(
@@ -48,6 +50,7 @@ final class RetainedLog {
                     record.partition(),
                     record.offset(),
                     e.getMessage());
+            return Optional.empty();
         }
     }
 

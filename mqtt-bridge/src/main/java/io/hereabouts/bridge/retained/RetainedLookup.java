@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * A search for the retained messages of one SUBSCRIBE, which the edge loop passes to the {@link RetainedReader}.
  *
- * @param resumes true if the subscriptions are already active, and their retained messages were interrupted by a
- *     disconnect. Such a search has no timeout, and causes no candidates.
+ * @param resumes true if the subscriptions are already active, and search again after a disconnect or a move.
+ *     Such a search has no timeout, and causes no candidates.
  * @param result the matches, for which the SUBSCRIBE waits. If the future is completed before the search, for example
  *     by a timeout, the matches are sent later as {@linkplain RetainedCandidate candidates}.
  */

@@ -11,12 +11,14 @@ import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Interests;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The retained messages of an ordinary edge. This class keeps the last publication with RETAIN for each topic name and
  * entity. It delivers that publication to new subscriptions, and to existing subscriptions when the entity enters their
- * neighborhood. Confined to the edge loop once started.
+ * neighborhood, or when they move to the publication's place. Confined to the edge loop once started.
  */
 public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
 
@@ -38,7 +40,9 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     private final Supplier<Generations> generations;
     private final RetainedWriter writer;
     private final RetainedReader reader;
+    private final RetainedSenders senders;
     private final RetainedDeliveries deliveries;
+    private final RetainedMoves moves;
 
     /** Loads the retained messages. Blocks until the Kafka topic {@code retained} has been read to its end. */
     public RetainedPublications(
@@ -51,6 +55,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             Supplier<Generations> generations,
             Interests interests,
             SubscriptionTable subscriptions,
+            ClientTable clients,
             Outboxes outboxes,
             FanOut fanOut) {
         RetainedTable table = new RetainedTable(config.retainedBytes());
@@ -59,8 +64,12 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         this.generations = generations;
         this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
         this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
+        var search = RetainedDeliveries.searchThrough(reader::submit);
+        this.senders =
+                new RetainedSenders(subscriptions, clients, outboxes, fanOut, loop, loop.clock(), MONOTONIC, search);
         this.deliveries =
-                new RetainedDeliveries(subscriptions, table, outboxes, fanOut, loop, MONOTONIC, reader::submit);
+                new RetainedDeliveries(subscriptions, table, outboxes, senders, loop, MONOTONIC, reader::submit);
+        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
@@ -83,7 +92,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
      * @param dispatched returns the position up to which the edge has dispatched its deliveries; called on that thread
      */
     public void start(Supplier<LogPosition> dispatched) {
-        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries);
+        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries, moves);
     }
 
     @Override
@@ -93,7 +102,12 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
 
     @Override
     public void restored(String client) {
-        deliveries.restored(client);
+        senders.restore(client);
+    }
+
+    @Override
+    public RetainedMoves moves() {
+        return moves;
     }
 
     @Override

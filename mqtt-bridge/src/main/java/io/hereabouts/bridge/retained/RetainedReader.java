@@ -144,9 +144,10 @@ final class RetainedReader {
      * Starts the reader's thread as soon as the broker listens.
      *
      * @param deliveries receives the candidates that are ready to be sent; called on the edge loop
+     * @param moves likewise receives the candidates for subscribers that have moved
      */
-    void start(RoutingWatermark watermark, RetainedDeliveries deliveries) {
-        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries)));
+    void start(RoutingWatermark watermark, RetainedDeliveries deliveries, RetainedMoves moves) {
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, moves)));
     }
 
     /**
@@ -177,7 +178,8 @@ final class RetainedReader {
      * Runs one iteration of the reader's loop. {@link #submit} can abort any call of the Kafka consumer with a wake-up,
      * so each step must leave a state from which the next iteration can continue.
      */
-    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries) throws InterruptedException {
+    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, RetainedMoves moves)
+            throws InterruptedException {
         Predicate<Retained> routed = retained -> watermark.isReached(retained.position()) || feed.isTruncated(retained);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"
@@ -199,9 +201,10 @@ final class RetainedReader {
                 feed.endsAt(end);
                 watermark.endsAt(end);
             }
-            deliver(feed.due(routed), deliveries);
+            inBatches(feed.due(routed), loop, deliveries::deliver);
+            inBatches(feed.dueForMoves(routed), loop, due -> due.forEach(each -> moves.sendIfMissed(each.retained())));
         }
-        nextRecords().forEach(record -> apply(record, deliveries));
+        nextRecords().forEach(record -> apply(record, deliveries, moves));
         log.rewrite(writer);
     }
 
@@ -246,9 +249,11 @@ final class RetainedReader {
         }
     }
 
-    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries) {
+    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries, RetainedMoves moves) {
         if (record.topic().equals(config.topics().retained())) {
-            log.apply(record, feed);
+            log.apply(record, feed)
+                    .filter(retained -> retained.hasPlace() && moves.hasRecentMove())
+                    .ifPresent(feed::changedDuringMoves);
             return;
         }
         members.apply(record).ifPresent(change -> {
@@ -261,10 +266,6 @@ final class RetainedReader {
                         change.neighborhood(), change.entered(), partition, record.offset(), record.timestamp());
             }
         });
-    }
-
-    private void deliver(List<RetainedCandidate> due, RetainedDeliveries deliveries) throws InterruptedException {
-        inBatches(due, loop, batch -> deliveries.deliver(batch, loop.now()));
     }
 
     /**

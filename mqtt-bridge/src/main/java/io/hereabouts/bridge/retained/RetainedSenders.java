@@ -2,15 +2,19 @@ package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.outbox.Placeholder;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.subscription.Subscription;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,14 +22,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the retained messages for each SUBSCRIBE, ahead of the live messages that follow the SUBSCRIBE. Each task on
+ * Sends the retained messages for each SUBSCRIBE and each move, ahead of the live messages that follow it. Each task on
  * the edge loop decodes and tests one batch of limited size. The next batch begins when the previous batch has been
  * sent to the client.
  *
@@ -34,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedSenders {
 
-    /** Finds the retained messages of a subscription again, after its client has reconnected. */
+    /** Finds the retained messages of a subscription that is already active. */
     public interface Search {
         /**
          * Returns the messages that now match the topic filter and the neighborhood, in the order of their positions.
@@ -45,19 +54,40 @@ public final class RetainedSenders {
 
     private static final int BATCH_MESSAGES = 500;
 
+    /** The limits up to which the messages of a move are queued at once. The first message always fits. */
+    private static final int MAX_MESSAGES_AT_ONCE = 100;
+
+    private static final int MAX_BYTES_AT_ONCE = 256 << 10;
+
     private final SubscriptionTable subscriptions;
     private final Outboxes outboxes;
     private final FanOut fanOut;
     private final Executor loop;
+    private final InstantSource clock;
     private final Search search;
+    private final RecentCopies copies;
 
+    /** @param clock the wall clock, by which messages expire */
     public RetainedSenders(
-            SubscriptionTable subscriptions, Outboxes outboxes, FanOut fanOut, Executor loop, Search search) {
+            SubscriptionTable subscriptions,
+            ClientTable clients,
+            Outboxes outboxes,
+            FanOut fanOut,
+            Executor loop,
+            InstantSource clock,
+            InstantSource monotonic,
+            Search search) {
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
         this.fanOut = fanOut;
         this.loop = loop;
+        this.clock = clock;
         this.search = search;
+        this.copies = new RecentCopies(clients, monotonic);
+    }
+
+    RecentCopies copies() {
+        return copies;
     }
 
     /**
@@ -80,7 +110,101 @@ public final class RetainedSenders {
      *     of their positions
      */
     public RetainedSource.Matches create(Function<Subscription, List<? extends RetainedMessage>> matches) {
-        return new Sender(matches);
+        return new Sender(matches, notGivenFromNow());
+    }
+
+    /** Returns a test that fails for the messages which a move sends while a snapshot waits. */
+    private BiPredicate<Subscription, RetainedMessage> notGivenFromNow() {
+        long since = copies.count();
+        return (subscription, retained) -> copies.atLeast(subscription, retained.key(), retained.position())
+                .filter(given -> given.number() > since)
+                .isEmpty();
+    }
+
+    /**
+     * Sends the messages that a move has found for a subscription. A few are queued at once, and many in batches.
+     *
+     * @param found messages that match the topic filter, in the order of their positions
+     * @param isMissing tests a message at the moment when it would be queued
+     * @return completes on the edge loop when all messages are queued; never if the session ends first
+     */
+    CompletableFuture<Void> sendFound(
+            Subscription subscription,
+            List<RetainedMessage> found,
+            BiPredicate<Subscription, RetainedMessage> isMissing) {
+        if (!subscription.neighborhood().hasMembers()) {
+            return send(subscription, found, isMissing);
+        }
+        return search.find(subscription)
+                .thenApply(ofMembers -> {
+                    Set<RetainedKey> keys =
+                            ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet());
+                    return found.stream()
+                            .filter(each -> keys.contains(each.key()))
+                            .toList();
+                })
+                .thenComposeAsync(ofMembers -> send(subscription, ofMembers, isMissing), loop);
+    }
+
+    private CompletableFuture<Void> send(
+            Subscription subscription,
+            List<RetainedMessage> messages,
+            BiPredicate<Subscription, RetainedMessage> isMissing) {
+        Subscription current = current(subscription);
+        if (current == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (messages.size() > MAX_MESSAGES_AT_ONCE
+                || messages.stream()
+                                .skip(1)
+                                .mapToLong(each -> each.ref().size())
+                                .sum()
+                        > MAX_BYTES_AT_ONCE) {
+            Sender sender = new Sender(same -> messages, isMissing);
+            sender.served(current);
+            return sender.send();
+        }
+        for (RetainedMessage retained : messages) {
+            if (isMissing.test(current, retained)) {
+                offer(current, retained, retained.message());
+            }
+        }
+        outboxes.flush();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Offers a message to the matching subscriptions that have one of these handles, and pass the test. */
+    void offerToMatching(RetainedMessage retained, Set<Long> handles, Predicate<Subscription> test) {
+        Message message = retained.message();
+        List<Subscription> candidates = new ArrayList<>();
+        handles.forEach(handle -> fanOut.forEachCandidate(handle, message, candidates::add));
+        candidates.stream().filter(test).forEach(each -> offer(each, retained, message));
+        outboxes.flush();
+    }
+
+    /**
+     * Queues a copy of a retained message, unless it has expired or the subscription excludes it. The caller must have
+     * tested the topic filter and the neighborhood, and must call {@link Outboxes#flush} afterwards.
+     */
+    public void offer(Subscription subscription, RetainedMessage retained, Message message) {
+        recipientOf(subscription, retained, message)
+                .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, clock.millis()));
+    }
+
+    private Optional<Recipient> recipientOf(Subscription subscription, RetainedMessage retained, Message message) {
+        Optional<Recipient> recipient =
+                retained.ref().expiresAt() > clock.millis() ? fanOut.retained(subscription, message) : Optional.empty();
+        if (recipient.isPresent() && RetainedMoves.dependsOnPlace(subscription, retained.hasGeofence())) {
+            copies.add(subscription, retained.key(), retained.position());
+        }
+        return recipient;
+    }
+
+    /** Returns whether one of the client's {@link RecentCopies} may have been dropped from its queue. */
+    boolean hasDroppedRecently(String client) {
+        return outboxes.lastDrop(client)
+                .filter(drop -> drop.at() > clock.millis() - RecentCopies.MILLIS)
+                .isPresent();
     }
 
     /** Recreates the senders of a session that has just been restored, together with its subscriptions. */
@@ -92,7 +216,7 @@ public final class RetainedSenders {
         Map<String, Subscription> byId = new HashMap<>();
         subscriptions.ofClient(client).forEach(each -> byId.put(RetainedSnapshot.idOf(each), each));
         for (StoredPlaceholder stored : placeholders) {
-            Sender sender = new Sender(null);
+            Sender sender = new Sender(null, notGivenFromNow());
             for (UnsentRetained unsent : stored.getUnsent()) {
                 Subscription subscription = byId.get(unsent.getSubscription());
                 if (subscription != null) {
@@ -104,10 +228,10 @@ public final class RetainedSenders {
         }
     }
 
-    /** Returns the active form of the snapshot's subscription, or null if that has ended or demands other messages. */
-    private @Nullable Subscription current(RetainedSnapshot snapshot) {
-        Subscription current = subscriptions.get(snapshot.subscription.key());
-        return current != null && current.constraint().demandsSame(snapshot.subscription.constraint()) ? current : null;
+    /** Returns the active form of a subscription, or null if it has ended or now demands other messages. */
+    private @Nullable Subscription current(Subscription earlier) {
+        Subscription current = subscriptions.get(earlier.key());
+        return current != null && current.constraint().demandsSame(earlier.constraint()) ? current : null;
     }
 
     private final class Sender implements RetainedSource.Matches, Placeholder.Sender {
@@ -127,7 +251,12 @@ public final class RetainedSenders {
         /** The number of calls of {@link #unload}. Each call makes the result of a running search outdated. */
         int unloads;
 
-        Sender(@Nullable Function<Subscription, List<? extends RetainedMessage>> matches) {
+        final BiPredicate<Subscription, RetainedMessage> isMissing;
+
+        Sender(
+                @Nullable Function<Subscription, List<? extends RetainedMessage>> matches,
+                BiPredicate<Subscription, RetainedMessage> isMissing) {
+            this.isMissing = isMissing;
             this.matches = matches;
         }
 
@@ -168,7 +297,7 @@ public final class RetainedSenders {
         @Override
         public List<UnsentRetained> unsent() {
             return snapshots.stream()
-                    .filter(snapshot -> current(snapshot) != null)
+                    .filter(snapshot -> current(snapshot.subscription) != null)
                     .flatMap(snapshot -> snapshot.toRecord().stream())
                     .toList();
         }
@@ -234,16 +363,16 @@ public final class RetainedSenders {
                             && snapshots.element().isLoaded();
                     i++) {
                 RetainedSnapshot snapshot = snapshots.element();
-                Subscription current = current(snapshot);
+                Subscription current = current(snapshot.subscription);
                 RetainedMessage retained = snapshot.poll();
                 if (retained == null || current == null) {
                     snapshots.remove();
-                } else if (retained.mayBeIn(subscriptions.areaOf(current))) {
+                } else if (retained.mayBeIn(subscriptions.areaOf(current)) && isMissing.test(current, retained)) {
                     bytes += retained.ref().size();
                     geofenceCharacters += retained.geofenceCharacters();
                     Message message = retained.message();
                     // A message that is newer than the snapshot is already in the session's queue, except at QoS 0.
-                    fanOut.retained(current, message)
+                    recipientOf(current, retained, message)
                             .filter(recipient -> recipient.qos() == 0 || snapshot.covers(retained))
                             .ifPresent(recipient ->
                                     batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));

@@ -45,6 +45,7 @@ final class RetainedTable {
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
+    private final RetainedPlaces byPlace = new RetainedPlaces();
     private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
     private final Map<RetainedKey, RetainedVersion> tombstones = Collections.synchronizedMap(new LinkedHashMap<>());
     private long tombstoneBytes;
@@ -67,12 +68,13 @@ final class RetainedTable {
             // charge a publisher for a new key.
             Retained before = all.put(key, next);
             byTopic.put(key, next);
+            byPlace.put(next);
             if (before == null && Keys.isEntity(key.entity())) {
                 byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
             } else if (before != null) {
-                memory.add(before.user(), -Retained.bytes(key, before.framed().length));
+                memory.add(before.user(), -Retained.bytes(key, before.weight()));
             }
-            memory.add(next.user(), Retained.bytes(key, next.framed().length));
+            memory.add(next.user(), Retained.bytes(key, next.weight()));
         }
         return change;
     }
@@ -134,6 +136,11 @@ final class RetainedTable {
         return byTopic.matching(filter, limit);
     }
 
+    /** Returns the spatial index of the messages. Thread-safe. */
+    RetainedPlaces places() {
+        return byPlace;
+    }
+
     /** Returns a sorted view of the keys. Thread-safe. */
     NavigableSet<RetainedKey> keys() {
         return byTopic.keys();
@@ -175,13 +182,13 @@ final class RetainedTable {
      * Returns by how many bytes the user's retained memory would grow if a record were retained under the key.
      * Replacing another user's message frees no memory for this user. Thread-safe.
      *
-     * @param framed the length of the record's value
+     * @param weight the record's {@link Retained#weight}
      */
-    long growth(@Nullable String user, RetainedKey key, int framed) {
+    long growth(@Nullable String user, RetainedKey key, int weight) {
         Retained before = all.get(key);
         return before != null && (user == null || before.user() == null || user.equals(before.user()))
-                ? (long) framed - before.framed().length
-                : Retained.bytes(key, framed);
+                ? (long) weight - before.weight()
+                : Retained.bytes(key, weight);
     }
 
     private void addTombstone(RetainedKey key, RetainedVersion version) {
@@ -211,7 +218,8 @@ final class RetainedTable {
         Retained before = all.remove(key);
         if (before != null) {
             byTopic.remove(key);
-            memory.add(before.user(), -Retained.bytes(key, before.framed().length));
+            byPlace.remove(key);
+            memory.add(before.user(), -Retained.bytes(key, before.weight()));
             List<RetainedKey> ofEntity = byEntity.get(key.entity());
             if (ofEntity != null) {
                 ofEntity.remove(key);

@@ -46,6 +46,11 @@ final class WaitingCandidates {
 
     private long pairs;
 
+    /** Adds a candidate that names no recipients. */
+    void add(Retained retained) {
+        candidate(retained);
+    }
+
     /** Makes a message a candidate for one subscription. */
     void add(Retained retained, RetainedRequest request) {
         if (candidate(retained).requests().add(request)) {

@@ -50,6 +50,11 @@ public final class ClientAttributes {
         return connection != OFFLINE;
     }
 
+    /** Returns the number of the client's connection, which is negative while the client is offline. */
+    public long connection() {
+        return connection;
+    }
+
     /** Returns whether the client is connected, and its connection has this number. */
     public boolean isCurrent(long number) {
         return connection == number;

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.runtime;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +124,16 @@ public final class CpuQuotas {
             }
             startedAt = cpuClock.getAsLong();
             return true;
+        }
+
+        /** Runs work that must not be refused, and charges its CPU time. */
+        public <T> T charge(Supplier<T> work) {
+            startedAt = cpuClock.getAsLong();
+            try {
+                return work.get();
+            } finally {
+                stop();
+            }
         }
 
         /** Charges the CPU time since {@link #tryStart}. */

@@ -9,6 +9,9 @@ public interface SessionListener {
     /** Called when a session and its subscriptions have been restored, after a move from another edge or a restart. */
     default void restored(String client) {}
 
+    /** Called after {@link #restored} if the session's last edge has failed while the client was connected. */
+    default void recovered(String client) {}
+
     /** Called when the client's connection has been accepted, and its CONNACK is being sent. */
     default void connected(String client) {}
 

@@ -195,6 +195,9 @@ final class SessionLifecycle {
             deliveries.resume(outbox);
             deliveries.validate(outbox, peers, /* isRecovered= */ stored.id().equals(own.id));
             listeners.forEach(listener -> listener.restored(own.client));
+            if (cursor.getDisconnectedAt() == null && !cursor.getReleased()) {
+                listeners.forEach(listener -> listener.recovered(own.client));
+            }
         } else {
             table.locations().put(own.client, null, now);
             Optional.ofNullable(outbox).ifPresent(deliveries::end);

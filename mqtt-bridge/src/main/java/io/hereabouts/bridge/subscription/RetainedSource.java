@@ -5,7 +5,9 @@ import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds and sends the retained messages for new subscriptions. Called on the edge loop. */
+/**
+ * Finds and sends the retained messages for new subscriptions, and for subscribers that move. Called on the edge loop.
+ */
 public interface RetainedSource extends SessionListener {
 
     /** Continues to send the retained messages that a restored session has not received yet. */
@@ -20,6 +22,9 @@ public interface RetainedSource extends SessionListener {
      *     in the same task.
      */
     CompletableFuture<Matches> lookUp(List<Subscription> granted);
+
+    /** Returns the listener that sends the retained messages which a move makes match. */
+    MoveListener moves();
 
     /** The retained messages for one SUBSCRIBE. */
     interface Matches {

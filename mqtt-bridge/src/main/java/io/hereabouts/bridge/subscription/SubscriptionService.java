@@ -9,6 +9,8 @@ import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
@@ -147,8 +149,10 @@ public final class SubscriptionService {
             return CompletableFuture.failedFuture(new CancellationException("the client has disconnected"));
         }
         LastLocation before = locations.last(client);
+        Location from = locations.of(client);
         locations.put(client, location, loop.now());
-        CompletableFuture<Void> active = regions.follow(table.moved(client));
+        CompletableFuture<Void> active =
+                retained.moves().clientMoved(client, from, regions.follow(table.moved(client)));
         if (Objects.equals(before, location) || !sessions.isPersistent(client)) {
             return active;
         }
@@ -167,6 +171,11 @@ public final class SubscriptionService {
         return active;
     }
 
+    /** Returns false if only the last of several quick moves of a client has to be passed to {@link #move}. */
+    public boolean wantsEveryMove() {
+        return retained.moves().wantsEveryMove();
+    }
+
     private void storeLocations() {
         unstoredLocations.takeDue(MONOTONIC.millis(), client -> {
             var unused = sessions.store(client);
@@ -181,8 +190,16 @@ public final class SubscriptionService {
      */
     public void resolved(NeighborhoodId neighborhood, @Nullable Area area) {
         loop.assertInLoop();
-        if (needsArea(neighborhood)) {
-            var unused = regions.follow(table.changed(neighborhood, area));
+        if (!needsArea(neighborhood)) {
+            return;
+        }
+        Area from = table.resolvedArea(neighborhood);
+        for (Subscription follower : table.changed(neighborhood, area)) {
+            CompletableFuture<Void> active = regions.follow(List.of(follower));
+            if (follower.constraint().geofence() instanceof Geofence.AroundEntity around
+                    && around.id().equals(neighborhood)) {
+                retained.moves().entityMoved(follower, from, active);
+            }
         }
     }
 

@@ -105,6 +105,7 @@ public final class SimulatedPublishing implements AutoCloseable {
                 /* ofSession= */ null,
                 Optional.empty(),
                 to -> CompletableFuture.completedFuture(null),
+                () -> false,
                 /* entities= */ null,
                 lifecycle.loop());
         var quota = new PublishQuota(new CpuQuotas(() -> 0, () -> 0).open("c", null), config.names());

@@ -71,6 +71,10 @@ public final class OutboxFixture {
         return subscriptions.table();
     }
 
+    public ClientTable clients() {
+        return sessions;
+    }
+
     public FanOut fanOut() {
         return fanOut;
     }

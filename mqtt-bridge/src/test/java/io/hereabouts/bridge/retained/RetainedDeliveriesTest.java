@@ -57,8 +57,18 @@ class RetainedDeliveriesTest {
     private final RecordingLink link = edge.connect("s", "t", "never", "elsewhere", "later", "gone", "publisher");
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private List<Retained> snapshot = List.of();
+    private final RetainedSenders senders = new RetainedSenders(
+            subscriptions,
+            edge.clients(),
+            edge.outboxes(),
+            edge.fanOut(),
+            loop::add,
+            () -> Instant.EPOCH,
+            () -> Instant.EPOCH,
+            RetainedDeliveries.searchThrough(this::answer));
+
     private final RetainedDeliveries deliveries = new RetainedDeliveries(
-            subscriptions, table, edge.outboxes(), edge.fanOut(), loop::add, () -> Instant.EPOCH, this::answer);
+            subscriptions, table, edge.outboxes(), senders, loop::add, () -> Instant.EPOCH, this::answer);
     private final Retained retained = kept("a", "e", 10);
 
     @BeforeEach
@@ -109,7 +119,7 @@ class RetainedDeliveriesTest {
         var requests = asked.stream()
                 .filter(request -> to.contains(request.subscription))
                 .collect(Collectors.toSet());
-        deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods)), 0);
+        deliveries.deliver(List.of(new RetainedCandidate(what, requests, neighborhoods)));
     }
 
     private void live(long offset, NeighborhoodId... neighborhoods) {
@@ -350,7 +360,7 @@ class RetainedDeliveriesTest {
         edge.setTime(6_000);
         if (isRestored) {
             edge.restore("slow", edge.store("slow"));
-            deliveries.restored("slow");
+            senders.restore("slow");
             runLoop();
         }
         RecordingLink second = edge.reconnect("slow", loop);
@@ -372,7 +382,7 @@ class RetainedDeliveriesTest {
         snapshot = numbered(1, 4);
 
         edge.restore("slow", edge.store("slow"));
-        deliveries.restored("slow");
+        senders.restore("slow");
         RecordingLink back = edge.reconnect("slow", loop);
         offerLive(3, 1);
         runLoop();
