@@ -64,7 +64,7 @@ final class RetainedMessages implements RetainedSource {
 
         @Override
         public SourcePosition position() {
-            return new SourcePosition(ParsedRow.GENERATION, 0, ref.offset());
+            return positionOf(ref);
         }
 
         @Override
@@ -114,7 +114,8 @@ final class RetainedMessages implements RetainedSource {
                 loop.clock(),
                 MONOTONIC,
                 subscription -> CompletableFuture.completedFuture(matching(subscription)));
-        this.moves = RetainedMoves.start(lifecycle, byPlace, subscriptions, subscribers.clients(), senders);
+        this.moves = RetainedMoves.start(
+                lifecycle, byPlace, subscriptions, subscribers.clients(), senders, live -> positionOf(live.ref()));
         journal.forEachRetained(row -> ParsedRow.of(row, names)
                 .ifPresent(parsed -> add(new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
@@ -133,6 +134,10 @@ final class RetainedMessages implements RetainedSource {
     /** Returns the retained message with this key. Thread-safe. */
     Optional<Publication> get(RetainedKey key) {
         return Optional.ofNullable(byKey.get(key)).map(found -> found.message().publication());
+    }
+
+    private static SourcePosition positionOf(RecordRef inJournal) {
+        return new SourcePosition(ParsedRow.GENERATION, 0, inJournal.offset());
     }
 
     private static RetainedKey keyOf(ParsedRow parsed) {

@@ -233,6 +233,40 @@ class UserIsolationIT {
     }
 
     @Test
+    void shouldRevealNothingToAClientThatMovesWithoutAGrantForGeofencesOrIsPinned() {
+        String frankfurt = "POINT (8.66 50.11)";
+        MqttTestClient unfenced = client(secured.edge, "unfenced-mover", "root").connect();
+        MqttTestClient pinned = client(secured.edge, "pinned-mover", "sign").connect();
+        unfenced.blocking()
+                .publish(message("places", QOS_1, "located", "entity", "car", "location", frankfurt)
+                        .extend()
+                        .retain(true)
+                        .build());
+        unfenced.blocking()
+                .publish(message("alerts", QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)")
+                        .extend()
+                        .retain(true)
+                        .build());
+        assertThat(subscribe(unfenced, "places", "geofence", "AROUND (500)").code())
+                .isEqualTo(0x87);
+        unfenced.subscribe("places", QOS_1);
+        pinned.subscribe("alerts", QOS_1);
+        await().until(() -> unfenced.payloads().contains("located"));
+
+        for (String place : List.of(frankfurt, "POINT (0 1)", frankfurt)) {
+            unfenced.publish("hereabouts/location", QOS_1, place);
+            assertThat(pinned.publishAsync(message("hereabouts/location", QOS_1, place))
+                            .join()
+                            .code())
+                    .isEqualTo(0x87);
+        }
+
+        List.of("places", "alerts").forEach(topic -> unfenced.publish(topic, QOS_1, "end"));
+        await().untilAsserted(() -> assertThat(unfenced.payloads()).containsExactly("located", "end"));
+        await().untilAsserted(() -> assertThat(pinned.payloads()).containsExactly("end"));
+    }
+
+    @Test
     void shouldKeepOtherReadersOutOfAReservedGroup() {
         MqttTestClient member = withRoles("member", "billing").connect();
         MqttTestClient thief = withRoles("thief", "reader").connect();

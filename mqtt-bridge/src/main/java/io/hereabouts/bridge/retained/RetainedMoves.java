@@ -106,6 +106,7 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
     private final ClientTable clients;
     private final RetainedSenders senders;
     private final RecentCopies copies;
+    private final Function<Routed, SourcePosition> positionOf;
     private final Executor loop;
     private final Executor searcher;
     private final InstantSource monotonic;
@@ -129,12 +130,16 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
     private volatile long movedAt = Long.MIN_VALUE;
     private long truncatedAt = Long.MIN_VALUE;
 
-    /** @param searcher runs the searches that would take too long for the edge loop */
+    /**
+     * @param positionOf returns the {@link RetainedMessage#position} that a live delivery has if it is retained
+     * @param searcher runs the searches that would take too long for the edge loop
+     */
     RetainedMoves(
             RetainedPlaces places,
             SubscriptionTable subscriptions,
             ClientTable clients,
             RetainedSenders senders,
+            Function<Routed, SourcePosition> positionOf,
             CpuQuotas cpu,
             Executor loop,
             Executor searcher,
@@ -144,6 +149,7 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         this.clients = clients;
         this.senders = senders;
         this.copies = senders.copies();
+        this.positionOf = positionOf;
         this.cpu = cpu;
         this.loop = loop;
         this.searcher = searcher;
@@ -156,12 +162,13 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
             RetainedPlaces places,
             SubscriptionTable subscriptions,
             ClientTable clients,
-            RetainedSenders senders) {
+            RetainedSenders senders,
+            Function<Routed, SourcePosition> positionOf) {
         ExecutorService searcher = Executors.newSingleThreadExecutor(new DefaultThreadFactory("retained-search", true));
         lifecycle.onClose(searcher::shutdownNow);
         EdgeLoop loop = lifecycle.loop();
-        var moves =
-                new RetainedMoves(places, subscriptions, clients, senders, new CpuQuotas(), loop, searcher, MONOTONIC);
+        var moves = new RetainedMoves(
+                places, subscriptions, clients, senders, positionOf, new CpuQuotas(), loop, searcher, MONOTONIC);
         loop.every(EdgeLoop.TICK, moves::searchWaiting);
         return moves;
     }
@@ -408,20 +415,15 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         }
         var key = new RetainedKey(message.publication().getTopic(), message.key());
         RetainedMessage indexed = places.get(key);
-        if (indexed == null && message.location() == null && message.geofence() == null) {
-            return null;
-        }
-        SourcePosition position = routed.position();
-        if (message.hops() == 0) {
+        SourcePosition position = positionOf.apply(routed);
+        boolean hasPlace = indexed != null || message.location() != null || message.geofence() != null;
+        if (hasPlace && message.hops() == 0) {
             live.put(key, new Live(position, routed.delivery().getHandles(), monotonic.millis()));
         }
         boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
         return subscription -> {
-            if (!dependsOnPlace(subscription, hasGeofence)) {
-                return true;
-            }
             boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
-            if (isNew) {
+            if (isNew && dependsOnPlace(subscription, hasGeofence)) {
                 copies.add(subscription, key, position);
             }
             return isNew;

@@ -69,7 +69,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
                 new RetainedSenders(subscriptions, clients, outboxes, fanOut, loop, loop.clock(), MONOTONIC, search);
         this.deliveries =
                 new RetainedDeliveries(subscriptions, table, outboxes, senders, loop, MONOTONIC, reader::submit);
-        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders);
+        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, Routed::position);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);

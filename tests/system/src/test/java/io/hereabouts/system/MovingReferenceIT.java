@@ -140,6 +140,35 @@ class MovingReferenceIT {
     }
 
     @Test
+    void shouldSendTheRetainedMessagesThatAFollowedEntityApproaches() throws Exception {
+        for (int lon : List.of(1, 30)) {
+            publisher
+                    .blocking()
+                    .publish(MqttPackets.message(
+                                    "works",
+                                    AT_LEAST_ONCE,
+                                    "at " + lon,
+                                    "entity",
+                                    "works/" + lon,
+                                    "location",
+                                    "POINT (" + lon + " 0)")
+                            .extend()
+                            .retain(true)
+                            .build());
+        }
+        MqttTestClient subscriber = client("dispatcher").connect();
+        subscriber.subscribe("works", AT_LEAST_ONCE, "geofence", "AROUND (van/1, 500)");
+
+        report("van/1", 1.004, Duration.ZERO);
+        assertThat(next(subscriber)).isEqualTo("at 1");
+        report("van/1", 30, Duration.ZERO);
+        assertThat(next(subscriber)).isEqualTo("at 30");
+        report("van/1", 1, Duration.ZERO);
+        assertThat(next(subscriber)).isEqualTo("at 1");
+        assertNothingReceived(subscriber, "works/1");
+    }
+
+    @Test
     void shouldFollowAnEntityWithAGeofenceWhileItsPositionIsRecent() throws Exception {
         String around = "AROUND (van/1, 500)";
         MqttTestClient subscriber = client("dispatcher").connect();

@@ -1,0 +1,318 @@
+package io.hereabouts.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
+import io.hereabouts.field.FieldEdge;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.world.ChangeSet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.locationtech.jts.geom.prep.PreparedGeometry;
+import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
+
+/** Tests retained messages that wait at a place, with the publisher on edge west. */
+class StandingMessagesIT {
+
+    private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
+    private static final String BRIDGE = "POINT (13.405 52.5)";
+    private static final String POTSDAM = "POINT (13.06 52.39)";
+    private static final String PARIS = "POINT (2.36 48.88)";
+
+    /** These two points are 475 m and 543 m from the bridge. */
+    private static final String JUST_INSIDE = "POINT (13.412 52.5)";
+
+    private static final String JUST_OUTSIDE = "POINT (13.413 52.5)";
+
+    @TempDir
+    Path directory;
+
+    private FieldStack stack;
+    private MqttTestClient publisher;
+
+    @BeforeEach
+    void start() throws Exception {
+        stack = new FieldStack(directory);
+        publisher = stack.client(stack.kafka.west.port(), "publisher");
+    }
+
+    @AfterEach
+    void stop() {
+        stack.close();
+    }
+
+    private void retain(String entity, String payload, String... properties) {
+        String[] all = Stream.concat(Stream.of("entity", entity), Stream.of(properties))
+                .toArray(String[]::new);
+        publisher
+                .blocking()
+                .publish(MqttPackets.message("warnings/road", QOS_1, payload, all)
+                        .extend()
+                        .retain(true)
+                        .build());
+    }
+
+    private static void move(MqttTestClient client, String... places) {
+        Stream.of(places).forEach(to -> client.publish("hereabouts/location", QOS_1, to));
+    }
+
+    /** Waits until the client has received exactly these payloads. An "R" follows each payload that has RETAIN. */
+    private static void awaitReceived(MqttTestClient client, String... expected) {
+        // Whatever the edge has queued for the client arrives before this marker.
+        String marker = "end/" + UUID.randomUUID();
+        client.subscribe(marker, QOS_1);
+        client.publish(marker, QOS_1, "end");
+        await().until(() ->
+                client.received().removeIf(each -> each.getTopic().toString().equals(marker)));
+        await().until(() -> client.received().size() >= expected.length);
+        assertThat(client.received())
+                .map(each -> MqttPackets.payload(each) + (each.isRetain() ? " R" : ""))
+                .containsExactly(expected);
+    }
+
+    private int port(boolean isFieldEdge) throws Exception {
+        if (!isFieldEdge) {
+            return stack.kafka.east.port();
+        }
+        FieldEdge field = stack.launch("bus", stack.uplink());
+        FieldStack.awaitUplink(field, true);
+        return field.port();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendAMessageAtEachArrivalButNotAtJitter(boolean isFieldEdge) throws Exception {
+        int port = port(isFieldEdge);
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        retain("hazard/2", "roadworks", "location", BRIDGE);
+        MqttTestClient plain = stack.subscriber(port, "warnings/#");
+        MqttTestClient around = stack.subscriber(port, "warnings/#", "geofence", "AROUND (500)");
+
+        for (MqttTestClient car : List.of(plain, around)) {
+            move(car, PARIS, POTSDAM, JUST_INSIDE, JUST_OUTSIDE, JUST_INSIDE, BRIDGE);
+        }
+        awaitReceived(plain, "roadworks R", "ice R");
+        awaitReceived(around, "ice R", "roadworks R");
+
+        move(plain, POTSDAM, BRIDGE);
+        awaitReceived(plain, "roadworks R", "ice R", "ice R");
+        assertThat(plain.received())
+                .filteredOn(each -> MqttPackets.payload(each).equals("ice"))
+                .map(each -> MqttPackets.propertyValue(each, "publication-id"))
+                .containsOnly(MqttPackets.propertyValue(around.received().element(), "publication-id"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldClearAMessageAtItsPlace(boolean isFieldEdge) throws Exception {
+        int port = port(isFieldEdge);
+        MqttTestClient inside = stack.subscriber(port, "warnings/#", "geofence", "AROUND (1000)");
+        MqttTestClient outside = stack.subscriber(port, "warnings/#");
+        MqttTestClient events =
+                stack.subscriber(port, "warnings/#", "geofence", "CIRCLE (13.405 52.5, 50)", "detect", "inside");
+        move(inside, JUST_INSIDE);
+        move(events, JUST_INSIDE);
+        move(outside, POTSDAM);
+        move(publisher, POTSDAM);
+
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        await().until(() -> inside.payloads().contains("ice"));
+        move(inside, JUST_OUTSIDE, JUST_INSIDE);
+        retain("hazard/1", "");
+
+        awaitReceived(inside, "ice", "");
+        assertThat(inside.received())
+                .map(each -> MqttPackets.propertyValue(each, "location"))
+                .containsOnly(BRIDGE);
+        move(outside, BRIDGE);
+        awaitReceived(outside);
+        awaitReceived(events, "ice");
+    }
+
+    @Test
+    void shouldApplyAllOtherTestsOfASubscribe() {
+        int port = stack.kafka.east.port();
+        retain(TwoEdges.neighbor(), "{\"level\":1}", "geofence", "CIRCLE (13.405 52.5, 500)");
+        retain("hazard/2", "{\"level\":2}", "location", BRIDGE, "geofence", "AROUND (500)");
+        MqttTestClient ofMembers = stack.subscriber(port, "warnings/#", "neighborhood", TwoEdges.neighborhood());
+        MqttTestClient byContent = stack.subscriber(port, "warnings/#", "content-filter", "payload.level > 1");
+        MqttTestClient never = stack.client(port, "never");
+        never.blocking()
+                .subscribeWith()
+                .topicFilter("warnings/#")
+                .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
+                .send();
+        List<MqttTestClient> excluded = List.of(
+                never,
+                stack.subscriber(port, "other/#"),
+                stack.subscriber(port, "$share/g/warnings/#"),
+                stack.subscriber(port, "warnings/#", "geofence", "CIRCLE (2.36 48.88, 500)"),
+                stack.subscriber(port, "warnings/#", "geofence", "AROUND (500)", "detect", "enter,inside"));
+        MqttTestClient late = stack.subscriber(port, "warnings/#");
+
+        Stream.concat(Stream.of(ofMembers, byContent), excluded.stream()).forEach(car -> move(car, BRIDGE));
+        move(late, POTSDAM);
+        late.publish(
+                "hereabouts/location",
+                QOS_1,
+                BRIDGE,
+                "event-time",
+                Instant.now().minusSeconds(60).toString());
+        late.publish("trips", QOS_1, "x", "location", BRIDGE, "replayed", "true");
+
+        awaitReceived(ofMembers, "{\"level\":1} R");
+        awaitReceived(byContent, "{\"level\":2} R");
+        excluded.forEach(StandingMessagesIT::awaitReceived);
+        awaitReceived(late);
+    }
+
+    @Test
+    void shouldSendThousandsOfMessagesAfterOneMove() {
+        List<String> payloads = FieldStack.numbered("", 3_000);
+        payloads.stream()
+                .map(each -> publisher.publishAsync(
+                        MqttPackets.message("scooters", QOS_1, each, "entity", "scooter/" + each, "location", BRIDGE)
+                                .extend()
+                                .retain(true)
+                                .build()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        MqttTestClient app = stack.subscriber(stack.kafka.east.port(), "scooters", "geofence", "AROUND (500)");
+
+        move(app, POTSDAM, JUST_INSIDE, BRIDGE);
+
+        await().until(() -> app.received().size() >= payloads.size());
+        awaitReceived(
+                app, app.payloads().stream().distinct().map(each -> each + " R").toArray(String[]::new));
+    }
+
+    @Test
+    void shouldSendAMessageAfterACrashThatHasLostTheClientsLastMove() throws Exception {
+        ChildProcess victim = stack.kafka.startEdgeProcess("victim");
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(victim.port("mqtt"), "car")).startSession(3_600);
+        before.subscribe("warnings/#", QOS_1);
+        before.subscribe("marker", QOS_1);
+        move(before, BRIDGE, POTSDAM);
+        // Only the first location is stored at once. The car is in Potsdam, so it does not get the warning.
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        publisher.publish("marker", QOS_1, "marker", "entity", "hazard/1");
+        await().until(() -> before.payloads().contains("marker"));
+        victim.kill();
+
+        MqttTestClient after = stack.add(MqttTestClient.create(stack.kafka.east.port(), "car"));
+        await().atMost(FieldStack.TIMEOUT).ignoreExceptions().until(() -> after.resumeSession(3_600));
+        move(after, BRIDGE);
+
+        await().untilAsserted(() -> assertThat(after.received()).anyMatch(Mqtt5Publish::isRetain));
+    }
+
+    @Test
+    void shouldKeepASessionThatRoamsFromGettingItsMessagesAgain() {
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        MqttTestClient before =
+                stack.add(MqttTestClient.create(stack.kafka.west.port(), "car")).startSession(3_600);
+        before.subscribe("warnings/#", QOS_1);
+        move(before, POTSDAM, BRIDGE);
+        awaitReceived(before, "ice R");
+
+        MqttTestClient after = stack.add(MqttTestClient.create(stack.kafka.east.port(), "car"));
+        assertThat(after.resumeSession(3_600)).isTrue();
+        move(after, JUST_INSIDE);
+
+        awaitReceived(after);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTellEachOfAustinsBusesAboutEachDistrictThatItEnters(boolean isEdgeKilled) throws Exception {
+        Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
+        List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
+        Map<String, List<String[]>> trips = Austin.day(austin).stream().collect(Collectors.groupingBy(row -> row[0]));
+        Set<String> expected = new HashSet<>();
+        stack.kafka.world.apply(ChangeSet.upsert(districts));
+        for (PhysicalEntity district : districts) {
+            String id = district.id().value();
+            await().ignoreExceptions().untilAsserted(() -> retain(id, id, "geofence", "ENTITY (" + id + ")"));
+            PreparedGeometry area = PreparedGeometryFactory.prepare(district.geometry());
+            trips.forEach((bus, trip) -> {
+                if (trip.stream().anyMatch(row -> area.covers(locationOf(row).point()))) {
+                    expected.add(bus + " " + id);
+                }
+            });
+        }
+        assertThat(expected).hasSize(1_317);
+
+        ChildProcess victim = isEdgeKilled ? stack.kafka.startEdgeProcess("victim") : null;
+        stack.kafka.proxy.redirect(victim == null ? stack.kafka.east.port() : victim.port("mqtt"), false);
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        Map<String, MqttTestClient> buses = new HashMap<>();
+        for (String bus : trips.keySet()) {
+            MqttTestClient client = stack.add(MqttTestClient.builder(stack.kafka.proxy.port(), bus)
+                    .listener(warning -> received.add(bus + " " + MqttPackets.payload(warning)))
+                    .reconnecting()
+                    .build());
+            buses.put(bus, client.startSession(3_600));
+        }
+        buses.values().stream()
+                .map(bus -> bus.subscribeAsync("warnings/#", 1))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        List<CompletableFuture<Void>> driving = trips.entrySet().stream()
+                .map(trip -> drive(buses.get(trip.getKey()), trip.getValue().iterator()))
+                .toList();
+        if (victim != null) {
+            await().pollInterval(Duration.ofMillis(5)).until(() -> received.size() > expected.size() / 2);
+            victim.kill();
+            assertThat(received).hasSizeLessThan(expected.size());
+            stack.kafka.proxy.redirect(stack.kafka.east.port(), false);
+        }
+        CompletableFuture.allOf(driving.toArray(CompletableFuture<?>[]::new)).get(3, TimeUnit.MINUTES);
+
+        await().atMost(FieldStack.TIMEOUT)
+                .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    private static Location locationOf(String[] position) {
+        return new Location(Double.parseDouble(position[6]), Double.parseDouble(position[5]));
+    }
+
+    /** Reports each position when the previous one has been acknowledged. */
+    private static CompletableFuture<Void> drive(MqttTestClient bus, Iterator<String[]> trip) {
+        return trip.hasNext()
+                ? bus.publishAsync(
+                                "hereabouts/location",
+                                1,
+                                locationOf(trip.next()).toString())
+                        .thenCompose(ack -> drive(bus, trip))
+                : CompletableFuture.completedFuture(null);
+    }
+}
