@@ -162,7 +162,16 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         this.lastStatus = status(Optional.empty());
         this.group = config.group()
                 .map(settings -> new GroupMember(
-                        settings, lifecycle, edgeConfig, loop, thread, store, journal, demands, groupMetrics));
+                        settings,
+                        lifecycle,
+                        edgeConfig,
+                        loop,
+                        thread,
+                        store,
+                        journal,
+                        demands,
+                        subscribers.table(),
+                        groupMetrics));
         var broker = new Broker(
                 lifecycle,
                 edgeConfig,

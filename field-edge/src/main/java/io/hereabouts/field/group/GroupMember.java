@@ -3,8 +3,10 @@ package io.hereabouts.field.group;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
@@ -20,6 +22,7 @@ import io.hereabouts.field.uplink.Demands;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -37,6 +40,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +49,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects a field edge to its group by running the overlay {@link Protocol} over the {@link OverlayTransport}. The
  * edge registers itself with the protocol as a subscriber named {@code $field/<edge id>}, whose filters are the edge's
- * interests. Confined to the journal thread.
+ * demands with {@code replicate}, and its {@link EdgeFilters} with {@code mft}. Confined to the journal thread.
  */
 public final class GroupMember implements Protocol.Host, Protocol.Network {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
@@ -64,6 +68,8 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     private final JournalStore store;
     private final FieldJournal journal;
     private final Demands demands;
+    private final EdgeFilters edgeFilters = new EdgeFilters();
+    private final ContentRouting content;
     private final GroupMetrics metrics;
     private final String self;
     private final OverlayTransport transport;
@@ -95,18 +101,25 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
             JournalStore store,
             FieldJournal journal,
             Demands demands,
+            SubscriptionTable subscriptions,
             GroupMetrics metrics) {
         String id = edgeConfig.edge().value();
         this.thread = thread;
         this.store = store;
         this.journal = journal;
         this.demands = demands;
+        this.content = new ContentRouting(edgeConfig.names(), new CpuQuotas());
         this.metrics = metrics;
         this.self = UplinkProtocol.CLIENT_PREFIX + id;
         this.replicates = config.protocol() == StackSettings.OverlayProtocol.REPLICATE;
         this.protocol = replicates
                 ? new Replicate(journal, this, this, new SplittableRandom(), BATCH_BYTES)
                 : new Mft(id, loop.now(), this, this, new SplittableRandom());
+        if (!replicates) {
+            subscriptions.onChange((before, after) -> thread.execute(() -> edgeFilters.replace(before, after)));
+            // The first compilation loads CEL, which would delay the heartbeats if the journal thread did it.
+            var unused = ContentFilter.compile("payload.a > 0");
+        }
         try {
             this.transport = lifecycle.own(new OverlayTransport(config.transport(), new Events()));
         } catch (IOException e) {
@@ -150,12 +163,17 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     }
 
     private void advance() {
-        if (announcedChanges != demands.ownChanges() || MONOTONIC.millis() >= refreshAt) {
-            announcedChanges = demands.ownChanges();
+        long changes = replicates ? demands.ownChanges() : edgeFilters.changes();
+        if (announcedChanges != changes || MONOTONIC.millis() >= refreshAt) {
+            announcedChanges = changes;
             refreshAt = MONOTONIC.millis() + Demands.REFRESH.toMillis();
             protocol.subscribe(
                     self,
-                    demands.own().stream().map(Demand::toFilter).collect(Collectors.toCollection(LinkedHashSet::new)));
+                    replicates
+                            ? demands.own().stream()
+                                    .map(Demand::toFilter)
+                                    .collect(Collectors.toCollection(LinkedHashSet::new))
+                            : edgeFilters.toSet());
         }
         List<Entry> entries = List.copyOf(appended);
         appended.clear();
@@ -222,6 +240,11 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
         } catch (UndecodableException e) {
             metrics.rejected.increment();
         }
+    }
+
+    @Override
+    public Predicate<Filter> mayAccept(Entry publication) {
+        return content.mayAccept(publication);
     }
 
     @Override

@@ -2,12 +2,13 @@ package io.hereabouts.field.overlay;
 
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.Collection;
+import java.util.function.Predicate;
 
 /**
  * A subscription as the overlay protocols see it. Immutable.
  *
  * @param topics the topic filter by which publications are routed to the subscriber
- * @param detail further conditions, such as a neighborhood, which only edges interpret and the protocols do not
+ * @param detail further conditions, such as a content filter, which only the {@link Protocol.Host} interprets
  */
 public record Filter(TopicFilter topics, String detail) implements Comparable<Filter> {
 
@@ -15,9 +16,13 @@ public record Filter(TopicFilter topics, String detail) implements Comparable<Fi
         return new Filter(TopicFilter.parse(topicFilter), detail);
     }
 
-    /** Returns whether the publication's topic name matches any of the filters. */
-    public static boolean anyMatches(Collection<Filter> filters, Entry publication) {
-        return filters.stream().anyMatch(filter -> filter.topics.matches(publication.name()));
+    /**
+     * Returns whether any of the filters matches the publication's topic name and accepts its content.
+     *
+     * @param content the result of {@link Protocol.Host#mayAccept} for the publication
+     */
+    public static boolean anyMatches(Collection<Filter> filters, Entry publication, Predicate<Filter> content) {
+        return filters.stream().anyMatch(filter -> filter.topics.matches(publication.name()) && content.test(filter));
     }
 
     /** Orders by topic filter, then by detail. The order lets a {@code HashSet} stay fast when hash codes collide. */

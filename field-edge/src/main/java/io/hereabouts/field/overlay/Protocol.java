@@ -2,6 +2,7 @@ package io.hereabouts.field.overlay;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A protocol by which the field edges of a group exchange publications and subscriptions. An implementation is a state
@@ -31,6 +32,14 @@ public interface Protocol {
          * @param replayed whether the publication had been queued for that subscriber while it was unreachable
          */
         void deliver(String subscriber, Entry publication, boolean replayed);
+
+        /**
+         * Returns a test of whether the {@linkplain Filter#detail detail} of a filter may accept this publication. A
+         * publication is not forwarded for a filter that fails the test. By default, every filter passes.
+         */
+        default Predicate<Filter> mayAccept(Entry publication) {
+            return filter -> true;
+        }
 
         /**
          * Reports the filters that a subscriber has at another edge, or had at this edge before a restart. An empty set

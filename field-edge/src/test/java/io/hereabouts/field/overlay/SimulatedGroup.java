@@ -1,5 +1,7 @@
 package io.hereabouts.field.overlay;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.hereabouts.field.overlay.replicate.MemoryJournal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,7 +42,11 @@ public final class SimulatedGroup {
         }
 
         public Entry publish(String topic) {
-            Entry entry = journal.publish(topic, new byte[30]);
+            return publish(topic, "\0".repeat(30));
+        }
+
+        public Entry publish(String topic, String content) {
+            Entry entry = journal.publish(topic, content.getBytes(UTF_8));
             protocol.appended(entry);
             return entry;
         }
@@ -62,6 +69,13 @@ public final class SimulatedGroup {
         @Override
         public void deliver(String subscriber, Entry publication, boolean replayed) {
             delivered.add(Map.entry(subscriber, publication));
+        }
+
+        /** A detail such as {@code =red} accepts only that content, and any other detail accepts everything. */
+        @Override
+        public Predicate<Filter> mayAccept(Entry publication) {
+            return filter -> !filter.detail().startsWith("=")
+                    || filter.detail().equals("=" + new String(publication.body(), UTF_8));
         }
 
         @Override

@@ -56,6 +56,13 @@ public final class SubscriptionTable {
         void removed(Subscription subscription);
     }
 
+    /** A listener for all subscriptions. */
+    public interface ChangeListener {
+
+        /** Reports that a subscription was added, replaced or removed. An absent subscription is null. */
+        void changed(@Nullable Subscription before, @Nullable Subscription after);
+    }
+
     private record ClientFilter(String client, String text) {
         static ClientFilter of(Subscription subscription) {
             return new ClientFilter(
@@ -94,6 +101,7 @@ public final class SubscriptionTable {
     private final Map<NeighborhoodId, String> areaUsers = new HashMap<>();
 
     private final List<DetectionListener> listeners = new ArrayList<>(1);
+    private final List<ChangeListener> changeListeners = new ArrayList<>(0);
     private final ClientLocations locations;
     private final ToLongFunction<Subscription> handles;
     private final Function<String, @Nullable String> userOf;
@@ -119,6 +127,11 @@ public final class SubscriptionTable {
         listeners.add(listener);
     }
 
+    /** Adds a listener. Must be called before the first subscription is added. */
+    public void onChange(ChangeListener listener) {
+        changeListeners.add(listener);
+    }
+
     private void notifyListeners(@Nullable Subscription before, @Nullable Subscription after) {
         if (after != null && after.constraint().detection() != null) {
             listeners.forEach(listener -> listener.put(after, areaOf(after)));
@@ -141,6 +154,7 @@ public final class SubscriptionTable {
             unlink(previous);
         }
         account(subscription, 1);
+        changeListeners.forEach(listener -> listener.changed(previous, subscription));
         key.name().ifPresent(name -> constrained
                 .computeIfAbsent(ClientFilter.of(subscription), absent -> new LinkedHashMap<>(2))
                 .put(name, key));
@@ -187,6 +201,7 @@ public final class SubscriptionTable {
             size--;
             unlink(removed);
             notifyListeners(removed, null);
+            changeListeners.forEach(listener -> listener.changed(removed, null));
         }
         return removed;
     }

@@ -625,6 +625,40 @@ class FieldEdgeIT {
         }
     }
 
+    /** The group is the chain a - b - c, and the bytes between a and b are counted. */
+    @Test
+    void shouldSendOnlyWhatAContentFilterAcceptsThroughAnMftGroup() throws Exception {
+        String mft = "overlay.protocol=mft";
+        int portA = Ports.free();
+        int portB = Ports.free();
+        OverlayLink link = stack.add(new OverlayLink(portB, portA));
+        FieldEdge b = stack.launch("content-b", overlay(portB, Ports.free(), mft));
+        FieldEdge a = stack.launch("content-a", overlay(portA, link.portOfFirst(), mft));
+        FieldEdge c = stack.launch("content-c", overlay(Ports.free(), portB, mft));
+        MqttTestClient sensor = stack.client(a.port(), "sensor");
+        MqttTestClient fast = stack.subscriber(c.port(), "speed", "content-filter", "payload.speed > 50");
+        MqttTestClient away = stack.add(MqttTestClient.create(c.port(), "away")).startSession(HOUR);
+        away.subscribe("speed", QOS_1, "content-filter", "payload.speed == 0");
+        away.disconnect();
+        awaitRoute(sensor, c, "ping");
+        String large = "{\"speed\":10}" + " ".repeat(50_000);
+        long before = link.tcpBytes();
+
+        publish(sensor, "speed", List.of(large, "{\"speed\":0}", large, "{\"speed\":57}"));
+        awaitPayloads(fast, "{\"speed\":57}");
+
+        assertThat(link.tcpBytes() - before).isLessThan(large.length());
+        MqttTestClient moved = stack.add(MqttTestClient.create(b.port(), "away"));
+        assertThat(moved.resumeSession(HOUR)).isTrue();
+        awaitPayloads(moved, "{\"speed\":0}");
+
+        retain(sensor, "speed", "{\"speed\":60}");
+        retain(sensor, "speed", "{\"speed\":20}");
+        sensor.publish("speed", QOS_1, "{\"speed\":70}");
+        awaitPayloads(fast, "{\"speed\":57}", "{\"speed\":60}", "{\"speed\":70}");
+        assertThat(retainedOn(c.port(), "speed")).containsExactly("{\"speed\":20}");
+    }
+
     private static void awaitInAnyOrder(MqttTestClient client, List<String> expected) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(client.payloads()).containsExactlyInAnyOrderElementsOf(expected));

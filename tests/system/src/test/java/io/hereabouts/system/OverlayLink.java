@@ -53,6 +53,10 @@ final class OverlayLink implements AutoCloseable {
         return toFirst.port();
     }
 
+    long tcpBytes() {
+        return toFirst.forwardedBytes() + toSecond.forwardedBytes();
+    }
+
     void cut() {
         cut = true;
         toFirst.cut();

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A broker of the protocol MFT-PubSub, which routes publications between moving brokers.
  *
  * <p>The brokers form a {@link SpanningTree}. Each broker stores the filters of every subscriber and the next hop to
- * it, and forwards a publication only towards matching subscribers. A publication for an unreachable subscriber is
- * queued, and is replayed when the subscriber or a broker on the path has migrated. docs/design/field-edges.md lists
- * the rules that the paper leaves open, and the cases in which publications are lost.
+ * it, and forwards a publication only towards subscribers that accept its topic and its content. A publication for an
+ * unreachable subscriber is queued, and is replayed when the subscriber or a broker on the path has migrated.
+ * docs/design/field-edges.md lists the rules that the paper leaves open, and the cases in which publications are lost.
  *
  * <p>A subscriber is either a peer that runs an {@link MftSubscriber}, or is registered by the host with
  * {@link #subscribe}. The filters of the host's subscribers are flooded again every 10 s, which repairs routes after a
@@ -306,16 +307,19 @@ public final class Mft implements Protocol {
             return;
         }
         Set<String> hops = new LinkedHashSet<>();
+        Predicate<Filter> content = host.mayAccept(publication);
         for (SubscriberRoute route : routes.values()) {
-            if ((route.next.equals(from) && !from.equals(id)) || !Filter.anyMatches(route.filters, publication)) {
+            boolean isAtHost = route.attachment == SubscriberRoute.Attachment.HOST;
+            boolean isServed = from.equals(id) ? isAtHost : route.next.equals(from);
+            if (isServed || !Filter.anyMatches(route.filters, publication, content)) {
                 continue;
             }
             if (!isReachable(route)) {
                 route.enqueue(publication);
-            } else if (route.attachment != SubscriberRoute.Attachment.HOST) {
-                hops.add(route.next);
-            } else if (!from.equals(id)) {
+            } else if (isAtHost) {
                 deliver(route, publication, /* replayed= */ false);
+            } else {
+                hops.add(route.next);
             }
         }
         hops.forEach(hop -> network.send(hop, new OverlayMessage.Pub(publication)));
@@ -327,7 +331,7 @@ public final class Mft implements Protocol {
     }
 
     private void replay(SubscriberRoute route, Entry publication, String from, int hops) {
-        if (!Filter.anyMatches(route.filters, publication)) {
+        if (!Filter.anyMatches(route.filters, publication, host.mayAccept(publication))) {
             return;
         }
         if (route.attachment == SubscriberRoute.Attachment.HOST) {

@@ -76,6 +76,33 @@ class MftTest {
         assertThat(wayOfAPublication(group, "b1")).containsExactly("b1>b2 Pub", "b2>b3 Pub", "b3>s Pub");
     }
 
+    @Test
+    void shouldForwardQueueAndReplayOnlyForSubscribersThatAcceptTheContent() {
+        SimulatedGroup group = group(1, "b1", "b2", "b3");
+        group.link("b2", "b1", "b3");
+        group.run(5_000);
+        broker(group, "b2").subscribe("r", Set.of(Filter.of("t", "=red")));
+        broker(group, "b3").subscribe("g", Set.of(Filter.of("t", "=green"), Filter.of("other", "")));
+        group.settle();
+        group.sent.clear();
+
+        Entry red = group.node("b1").publish("t", "red");
+        group.node("b1").publish("t", "blue");
+        group.settle();
+        assertThat(group.sent).containsExactly("b1>b2 Pub");
+
+        group.cut("b1", "b3");
+        // The first publication is sent in vain, and the others are queued at once.
+        group.node("b1").publish("other", "blue");
+        group.settle();
+        group.node("b1").publish("t", "blue");
+        Entry green = group.node("b1").publish("t", "green");
+        broker(group, "b2").subscribe("g", Set.of(Filter.of("t", "=green")));
+        group.settle();
+
+        assertThat(group.node("b2").delivered).containsExactly(Map.entry("r", red), Map.entry("g", green));
+    }
+
     /** Broker b6 moves from parent b3 to parent b4, and broker b3 moves from b1 to b2. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

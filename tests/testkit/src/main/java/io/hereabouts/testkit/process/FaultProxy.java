@@ -35,6 +35,7 @@ public final class FaultProxy implements AutoCloseable {
     private volatile boolean cut;
     private boolean blackholed;
     private long passingBytes = Long.MAX_VALUE;
+    private long forwardedBytes;
     private Duration delay = Duration.ZERO;
 
     private FaultProxy(String host, int target) throws IOException {
@@ -107,12 +108,18 @@ public final class FaultProxy implements AutoCloseable {
         passingBytes = bytes;
     }
 
+    /** Returns the number of bytes that have passed in both directions. */
+    public synchronized long forwardedBytes() {
+        return forwardedBytes;
+    }
+
     /**
      * Returns how many of these bytes may be forwarded now, and deducts them from the allowance of {@link #restoreFor}.
      */
     private synchronized int take(int bytes) {
         int passing = (int) Math.min(bytes, passingBytes);
         passingBytes -= passing;
+        forwardedBytes += passing;
         blackholed |= passingBytes == 0;
         return passing;
     }
