@@ -1,5 +1,7 @@
 package io.hereabouts.perf.mobility;
 
+import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.field.group.ContentRouting;
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
@@ -9,12 +11,14 @@ import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.field.overlay.mft.Mft;
 import io.hereabouts.field.overlay.replicate.MemoryJournal;
 import io.hereabouts.field.overlay.replicate.Replicate;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A simulated broker that runs the real overlay {@link Protocol} of a field edge. The size of each frame is the size of
@@ -49,6 +53,10 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
     private final MemoryJournal journal;
     private final Protocol protocol;
     private final Map<Integer, Session> sessions = new TreeMap<>();
+
+    /** The clocks of the CPU quota stand still, so that a run does not depend on the machine. */
+    private final ContentRouting content =
+            new ContentRouting(UserPropertyNames.DEFAULT, new CpuQuotas(() -> 0, () -> 0));
 
     BrokerNode(int number, Simulation simulation, Simulation.Routing routing) {
         super(number, simulation);
@@ -88,7 +96,7 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
         while (!session.sending && session.next < publications.size()) {
             Entry entry = publications.get(session.next++);
             session.sending = entry.counter() > session.connect.delivered.get(entry.run())
-                    && Filter.anyMatches(session.connect.filters, entry);
+                    && Filter.anyMatches(session.connect.filters, entry, mayAccept(entry));
             if (session.sending) {
                 send(String.valueOf(subscriber), new OverlayMessage.Pub(entry));
             }
@@ -130,6 +138,11 @@ final class BrokerNode extends Station implements Protocol.Network, Protocol.Hos
     @Override
     public void deliver(String subscriber, Entry publication, boolean replayed) {
         throw new IllegalStateException("subscribers are nodes of their own");
+    }
+
+    @Override
+    public Predicate<Filter> mayAccept(Entry publication) {
+        return content.mayAccept(publication);
     }
 
     @Override

@@ -1,11 +1,17 @@
 package io.hereabouts.perf.mobility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.field.overlay.OverlayMessage;
 import io.hereabouts.field.overlay.VersionVector;
 import io.hereabouts.field.overlay.mft.MftSubscriber;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,9 +50,7 @@ final class ClientNode extends Station {
         super(number, simulation);
         this.replicates = routing == Simulation.Routing.REPLICATE;
         this.subscribes = simulation.setup.subscribers().anyMatch(each -> each == number);
-        this.filters = simulation.setup.topicsOf(number).stream()
-                .map(topic -> Filter.of("t" + topic, ""))
-                .toList();
+        this.filters = simulation.setup.filtersOf(number);
         this.subscriber = new MftSubscriber(String.valueOf(number), new LinkedHashSet<>(filters));
     }
 
@@ -65,7 +69,7 @@ final class ClientNode extends Station {
                 : message instanceof OverlayMessage.Rep rep ? rep.publication() : null;
         if (publication != null) {
             delivered.advance(publication.run(), publication.counter());
-            simulation.delivered(number, ByteBuffer.wrap(publication.body()).getInt());
+            simulation.delivered(number, numberOf(publication));
         } else if (message instanceof OverlayMessage.Filters held && from == broker) {
             subscriber.repair(held).forEach(this::send);
         }
@@ -82,13 +86,53 @@ final class ClientNode extends Station {
 
     @Override
     void publish(int publication) {
-        unconfirmed.add(new Entry(
-                2 * number,
-                publication + 1L,
-                "t" + simulation.topicOf(publication),
-                0,
-                ByteBuffer.allocate(Setup.PAYLOAD_BYTES).putInt(publication).array()));
+        int topic = simulation.topicOf(publication);
+        byte[] body = {};
+        for (String payload = "{\"kind\":" + topic + "}"; body.length < Setup.PAYLOAD_BYTES; payload += " ") {
+            body = encode(publication, "t" + topic, payload);
+        }
+        unconfirmed.add(new Entry(2 * number, publication + 1L, "t" + topic, 0, body));
         sendNext();
+    }
+
+    /** Encodes a publication as a field edge does, so that the brokers can test its content. */
+    private static byte[] encode(int number, String topic, String payload) {
+        var publication = new Publication(
+                topic,
+                null,
+                null,
+                "",
+                "",
+                "",
+                1,
+                false,
+                0L,
+                null,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                UTF_8.encode(payload));
+        return Framing.encode(new RelayedPublication(
+                1L,
+                (long) number,
+                "e",
+                null,
+                List.of(),
+                false,
+                "",
+                ByteBuffer.wrap(Framing.encode(publication)),
+                false));
+    }
+
+    private static int numberOf(Entry publication) {
+        try {
+            return (int)
+                    Framing.decode(publication.body(), RelayedPublication.class).getSequence();
+        } catch (UndecodableException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private void sendNext() {

@@ -96,6 +96,11 @@ public final class MobilityBenchmark extends Benchmark {
     @Range(max = 100)
     private int seeds = 10;
 
+    @Option(
+            names = "--filters",
+            description = "instead compares mft's topic filters and content filters, with 16 brokers")
+    private boolean filters;
+
     private int outsideFilter;
 
     @Override
@@ -104,11 +109,20 @@ public final class MobilityBenchmark extends Benchmark {
             throw new IllegalArgumentException(
                     "--brokers is " + commaSeparated(brokers) + ", expected some of " + commaSeparated(Setup.BROKERS));
         }
-        return Map.of();
+        return filters ? Map.of("brokers", String.valueOf(SWEPT_BROKERS)) : Map.of();
     }
 
     @Override
     protected void measure(Result.Builder result) {
+        if (filters) {
+            compareFilters(result);
+        } else {
+            compareProtocols(result);
+        }
+        result.invariant("deliveries outside a filter", 0, outsideFilter);
+    }
+
+    private void compareProtocols(Result.Builder result) {
         List<Integer> sizes = brokers.stream().sorted().distinct().toList();
         Map<Routing, List<Double>> rates = new EnumMap<>(Routing.class);
         for (int size : sizes) {
@@ -146,7 +160,6 @@ public final class MobilityBenchmark extends Benchmark {
                         rates.entrySet().stream()
                                 .map(each -> new Graph.Line(name(each.getKey()), x, each.getValue()))
                                 .toList()))
-                .invariant("deliveries outside a filter", 0, outsideFilter)
                 .note("at 8 m/s unless a speed is named; 700 s, of which the last 200 are silent;"
                         + " published values are means")
                 .note("frames include acknowledgements and retransmissions, which the paper's radio does not have")
@@ -154,19 +167,43 @@ public final class MobilityBenchmark extends Benchmark {
                         + " for replicate they keep their cursor");
     }
 
+    /** Reports how many bytes {@code mft} saves if subscribers select a tenth by content, and if they do by topic. */
+    private void compareFilters(Result.Builder result) {
+        Measurement all = radioBytes(result, "everything", new Setup(SWEPT_BROKERS, SPEED, 2));
+        Measurement byTopic = radioBytes(result, "a tenth by topic", new Setup(SWEPT_BROKERS, SPEED, 20));
+        Measurement byContent =
+                radioBytes(result, "a tenth by content", new Setup(SWEPT_BROKERS, SPEED, 20, /* byContent= */ true));
+        result.figure(Measurement.ratio("radio bytes, a tenth by topic ÷ everything", byTopic, all))
+                .figure(Measurement.ratio("radio bytes, a tenth by content ÷ everything", byContent, all))
+                .note("mft with 16 brokers at 8 m/s; the bytes include heartbeats, filters and retransmissions");
+    }
+
+    /** Simulates and reports a scenario with {@code mft}, and returns the bytes on the radio channel. */
+    private Measurement radioBytes(Result.Builder result, String wanted, Setup setup) {
+        List<Outcome> runs = simulate(setup, Routing.MFT);
+        Measurement bytes = Measurement.each(wanted + ", radio bytes", "B", runs, Outcome::bytes);
+        result.figure(Measurement.each(wanted + ", " + RATE.name, RATE.unit, runs, RATE.value))
+                .figure(bytes);
+        return bytes;
+    }
+
     private Map<Routing, List<Outcome>> simulate(Setup setup) {
         Map<Routing, List<Outcome>> outcomes = new EnumMap<>(Routing.class);
         for (Routing routing : Routing.values()) {
-            progress.line("C" + setup.brokers() + " at " + setup.speed() + " m/s, " + setup.topics() + " topics: "
-                    + name(routing));
-            List<Outcome> runs = LongStream.range(0, seeds)
-                    .parallel()
-                    .mapToObj(run -> Simulation.run(setup, routing, seed + run))
-                    .toList();
-            outsideFilter += runs.stream().mapToInt(Outcome::outsideFilter).sum();
-            outcomes.put(routing, runs);
+            outcomes.put(routing, simulate(setup, routing));
         }
         return outcomes;
+    }
+
+    private List<Outcome> simulate(Setup setup, Routing routing) {
+        progress.line("C" + setup.brokers() + " at " + setup.speed() + " m/s, " + setup.topics() + " topics"
+                + (setup.byContent() ? " by content: " : ": ") + name(routing));
+        List<Outcome> runs = LongStream.range(0, seeds)
+                .parallel()
+                .mapToObj(run -> Simulation.run(setup, routing, seed + run))
+                .toList();
+        outsideFilter += runs.stream().mapToInt(Outcome::outsideFilter).sum();
+        return runs;
     }
 
     private static void report(

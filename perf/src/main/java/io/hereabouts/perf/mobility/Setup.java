@@ -1,5 +1,8 @@
 package io.hereabouts.perf.mobility;
 
+import io.hereabouts.field.group.ContentRouting;
+import io.hereabouts.field.overlay.Filter;
+import io.hereabouts.model.topic.TopicFilter;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -9,9 +12,10 @@ import java.util.stream.IntStream;
  *
  * @param brokers the number of brokers: 2, 4, 8, 16 or 32
  * @param speed the speed of all nodes, in m/s
- * @param topics the number of topic names; each publication has a random one, and each subscriber subscribes to two
+ * @param topics the number of topic names; each publication has a random one, and each subscriber wants two
+ * @param byContent whether a subscriber selects its publications by a content filter instead of by two topic filters
  */
-record Setup(int brokers, int speed, int topics) {
+record Setup(int brokers, int speed, int topics, boolean byContent) {
     static final List<Integer> BROKERS = List.of(2, 4, 8, 16, 32);
     static final int PUBLISHERS = 2;
     static final int PAYLOAD_BYTES = 100;
@@ -19,6 +23,10 @@ record Setup(int brokers, int speed, int topics) {
     static final double SECONDS = 700;
 
     private static final List<Integer> SIDES = List.of(35, 45, 60, 80, 110);
+
+    Setup(int brokers, int speed, int topics) {
+        this(brokers, speed, topics, false);
+    }
 
     /** Returns the side length of the square in which the nodes move, in meters. */
     double side() {
@@ -39,5 +47,12 @@ record Setup(int brokers, int speed, int topics) {
 
     List<Integer> topicsOf(int subscriber) {
         return List.of(2 * subscriber % topics, (2 * subscriber + 1) % topics);
+    }
+
+    List<Filter> filtersOf(int subscriber) {
+        List<Integer> wanted = topicsOf(subscriber);
+        return byContent
+                ? List.of(ContentRouting.filter(TopicFilter.parse("#"), "payload.kind in " + wanted))
+                : wanted.stream().map(topic -> Filter.of("t" + topic, "")).toList();
     }
 }

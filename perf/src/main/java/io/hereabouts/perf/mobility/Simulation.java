@@ -30,6 +30,7 @@ final class Simulation {
      *     subscription
      * @param soon the fraction of the expected copies that were delivered within ten seconds
      * @param medianDelay the median time from publication to delivery, in seconds
+     * @param bytes the size of all frames on the radio channel
      * @param outsideFilter the number of deliveries to subscribers whose filters do not match
      */
     record Outcome(
@@ -40,6 +41,7 @@ final class Simulation {
             double framesPerNode,
             double framesPerDelivery,
             double bytesPerDelivery,
+            double bytes,
             int outsideFilter) {}
 
     private record Published(int topic, double at, Map<Integer, Double> delays) {}
@@ -133,6 +135,7 @@ final class Simulation {
                 (double) channel.frames / setup.nodes(),
                 (double) channel.frames / delays.size(),
                 (double) channel.bytes / delays.size(),
+                (double) channel.bytes,
                 outsideFilter);
     }
 }

@@ -25,6 +25,17 @@ class SimulationTest {
     }
 
     @Test
+    void shouldSaveAboutAsManyBytesWithAContentFilterAsWithATopicFilter() {
+        Simulation.Outcome byTopic = Simulation.run(new Setup(2, 8, 20), Routing.MFT, 1);
+
+        Simulation.Outcome byContent = Simulation.run(new Setup(2, 8, 20, /* byContent= */ true), Routing.MFT, 1);
+
+        assertThat(byContent.outsideFilter()).isZero();
+        assertThat(byContent.absolute()).isGreaterThan(0.95);
+        assertThat(byContent.bytes()).isLessThan(1.05 * byTopic.bytes());
+    }
+
+    @Test
     void shouldReceiveAtMostOneOfTwoFramesAndNoneWhileSending() {
         Schedule schedule = new Schedule(1);
         Channel channel = new Channel(new Setup(2, 2, 2), schedule);
