@@ -87,6 +87,14 @@ public final class Processes {
                 small(name).options(jvmOptions).environment(environment).arguments(setOptions(settings)));
     }
 
+    /**
+     * Starts a command with a small heap and without the optimizing compiler, so that it is warm within seconds. The
+     * command also takes settings from {@code HEREABOUTS_} environment variables. Returns at once.
+     */
+    public static ChildProcess startSmall(String name, Map<String, String> settings) {
+        return small(name).arguments(setOptions(settings)).start();
+    }
+
     /** Starts a whole stack in one JVM: Kafka, a resolver, a router and an edge. */
     public static ChildProcess stack(Map<String, String> settings) throws MeasurementException, InterruptedException {
         return startIsolated(measured(ChildMain.STACK).settings(settings));

@@ -6,7 +6,6 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
-import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -79,7 +78,7 @@ final class FixedRateFixture implements AutoCloseable {
         this.kafka = kafka;
         this.topics = topics;
         this.deliveries = new TopicPartition(topics.deliveries(EDGE), 0);
-        this.reader = TopicReader.open(kafka.connection().consumer("perf-ends"));
+        this.reader = TopicReader.open(kafka.connection().consumer("perf-ends")).assign(List.of(deliveries));
         this.inputs = new InputWriter(kafka.connection(), topics);
     }
 
@@ -98,17 +97,8 @@ final class FixedRateFixture implements AutoCloseable {
         return new FixedRateFixture(kafka, topics);
     }
 
-    TopicPartition deliveries() {
-        return deliveries;
-    }
-
-    /**
-     * Returns the configuration of a router on this fixture's Kafka topics.
-     *
-     * @param name the name of the router's consumer group, without the prefix of the Kafka topics
-     */
-    RouterConfig config(String name) {
-        return kafka.router(topics, name);
+    TopicCatalogue topics() {
+        return topics;
     }
 
     /**
@@ -128,7 +118,7 @@ final class FixedRateFixture implements AutoCloseable {
      */
     MeasuredRouter startRouter(String name) throws InterruptedException, MeasurementException {
         long answered = end() + inputs.interests();
-        MeasuredRouter router = MeasuredRouter.start(config(name));
+        MeasuredRouter router = MeasuredRouter.start(kafka.router(topics, name));
         try {
             awaitEnd(answered, router, "interests are applied");
             return router;
@@ -204,7 +194,8 @@ final class FixedRateFixture implements AutoCloseable {
         }
     }
 
-    private long end() {
+    /** Returns the end offset of the edge's deliveries. */
+    long end() {
         return reader.consumer().endOffsets(List.of(deliveries)).getOrDefault(deliveries, 0L);
     }
 

@@ -8,9 +8,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ToIntFunction;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -35,24 +33,23 @@ final class RouteAudit {
 
     /** Counts and checks the deliveries in one edge's partition, from the offset {@code from} to the end. */
     void read(TopicReader reader, TopicPartition partition, long from) {
-        Map<Integer, BitSet> seen = new HashMap<>();
+        Map<List<Integer>, BitSet> seen = new HashMap<>();
         reader.assign(List.of(partition)).consumer().seek(partition, from);
-        reader.readToEnd(record ->
-                deliveryIn(record).ifPresentOrElse(delivery -> count(record.key(), delivery, seen), () -> wrong++));
+        reader.readToEnd(record -> {
+            try {
+                if (Framing.decode(record.value()) instanceof Delivery delivery) {
+                    count(record.key(), delivery, seen);
+                }
+            } catch (UndecodableException e) {
+                wrong++;
+            }
+        });
     }
 
-    /** Decodes a record as a delivery. Returns empty for any other record, such as a router's Applied. */
-    static Optional<Delivery> deliveryIn(ConsumerRecord<byte[], byte[]> record) {
-        try {
-            return Optional.of(Framing.decode(record.value(), Delivery.class));
-        } catch (UndecodableException e) {
-            return Optional.empty();
-        }
-    }
-
-    private void count(byte[] entity, Delivery delivery, Map<Integer, BitSet> seen) {
+    private void count(byte[] entity, Delivery delivery, Map<List<Integer>, BitSet> seen) {
         deliveries++;
-        BitSet offsets = seen.computeIfAbsent(delivery.getPartition(), p -> new BitSet());
+        BitSet offsets =
+                seen.computeIfAbsent(List.of(delivery.getGeneration(), delivery.getPartition()), p -> new BitSet());
         int offset = Math.toIntExact(delivery.getOffset());
         if (offsets.get(offset)) {
             duplicates++;
@@ -73,10 +70,7 @@ final class RouteAudit {
         return duplicates;
     }
 
-    /**
-     * Returns the number of deliveries with a wrong number of neighborhoods, plus the records that are not deliveries
-     * at all.
-     */
+    /** Returns the number of deliveries with a wrong number of neighborhoods, plus the undecodable records. */
     long wrong() {
         return wrong;
     }

@@ -10,6 +10,8 @@ import io.hereabouts.perf.harness.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
 import picocli.CommandLine.Command;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The command {@code perf route scale}. It measures how the cost of a publication changes with more partitions, edges
- * and neighborhoods, and how routers rebalance when more of them join.
+ * and neighborhoods, and how the rate of deliveries grows with more routers.
  */
 @Command(
         name = "scale",
@@ -27,28 +29,37 @@ import picocli.CommandLine.Option;
             "Increases the numbers of partitions, edges, neighborhoods and routers step by step. The"
                     + " baseline is the first step."
         },
-        footer = "hereabouts perf route scale --instances 2")
+        footer = "hereabouts perf route scale --routers 1,2")
 final class ScaleBenchmark extends Benchmark {
     private static final int NEIGHBORHOODS = 100;
+    private static final int PARTITIONS = 12;
 
     @Mixin
     private KafkaOptions kafkaOptions;
 
     @Option(names = "--partitions", split = ",", description = "partitions, step by step")
     @Range(max = 256)
-    private List<Integer> partitions = List.of(1, 4, 16, 64);
+    private List<Integer> partitions = List.of(1, 64);
 
     @Option(names = "--edges", split = ",", description = "edges per publication, step by step")
     @Range(max = 100)
-    private List<Integer> edges = List.of(1, 2, 4, 8);
+    private List<Integer> edges = List.of(1, 8);
 
     @Option(names = "--neighborhoods", split = ",", description = "neighborhoods, step by step")
     @Range(max = 100_000)
-    private List<Integer> neighborhoods = List.of(100, 1_000, 10_000, 100_000);
+    private List<Integer> neighborhoods = List.of(100, 100_000);
 
-    @Option(names = "--instances", description = "routers that join one after the other")
-    @Range(max = ScaleOut.PARTITIONS)
-    private int instances = 3;
+    @Option(names = "--routers", split = ",", description = "router processes, step by step")
+    @Range(max = 32)
+    private List<Integer> routers = List.of(1, 2, 4, 8);
+
+    @Option(names = "--cpu", description = "percent of a core for each router process")
+    @Range(min = 5, max = 100)
+    private int cpuPercent = 10;
+
+    @Option(names = "--router-records", description = "publications per round and router process")
+    @Range(min = 1_000, max = 1_000_000)
+    private int routerRecords = 25_000;
 
     @Option(names = "--records", description = "publications per round")
     @Range(min = 1_000, max = 100_000_000)
@@ -66,27 +77,26 @@ final class ScaleBenchmark extends Benchmark {
     @Range(min = 0, max = 1_000_000)
     private int payload = 128;
 
-    @Option(names = "--rate", description = "publications per second while routers join")
-    @Range(max = 1_000_000)
-    private int rate = 20_000;
-
-    @Option(names = "--seconds", description = "time over which the routers' shares are measured")
-    @Range(max = 3_600)
-    private int seconds = 20;
-
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
         KafkaFixture.run("scale", kafkaOptions.running(), progress, kafka -> {
-            int fixed = ScaleOut.PARTITIONS;
             vary("partitions", partitions, n -> workload(n, 1, NEIGHBORHOODS), kafka, result);
-            vary("edges", edges, n -> workload(fixed, n, NEIGHBORHOODS), kafka, result);
-            vary("neighborhoods", neighborhoods, n -> workload(fixed, 1, n), kafka, result);
-            try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "instances", fixed)) {
-                new ScaleOut(fixture, rate, seconds, progress)
-                        .measure(workload(fixed, 1, NEIGHBORHOODS), instances, result);
-            }
+            vary("edges", edges, n -> workload(PARTITIONS, n, NEIGHBORHOODS), kafka, result);
+            vary("neighborhoods", neighborhoods, n -> workload(PARTITIONS, 1, n), kafka, result);
+            scaleOut(kafka, result);
         });
         result.note("edges: each publication goes to all of them");
+    }
+
+    private void scaleOut(KafkaFixture kafka, Result.Builder result)
+            throws MeasurementException, InterruptedException, ExecutionException {
+        NavigableSet<Integer> counts = new TreeSet<>(routers);
+        int tooFew = Math.max(1, counts.last() / 4);
+        RouteWorkload workload = new RouteWorkload(seed, routerRecords, tooFew, payload, entities, NEIGHBORHOODS, 1);
+        try (FixedRateFixture fixture = FixedRateFixture.create(kafka, "routers", tooFew);
+                RouterProcesses processes = new RouterProcesses(kafka.connection(), fixture.topics())) {
+            new ScaleOut(fixture, processes, workload, progress).measure(counts, cpuPercent, rounds, result);
+        }
     }
 
     private RouteWorkload workload(int partitionCount, int edgeCount, int neighborhoodCount) {

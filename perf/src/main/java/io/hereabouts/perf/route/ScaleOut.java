@@ -1,183 +1,152 @@
 package io.hereabouts.perf.route;
 
+import io.hereabouts.perf.harness.CpuLimit;
+import io.hereabouts.perf.harness.Graph;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
-import io.hereabouts.router.RouterConfig;
-import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.testkit.process.ChildProcess;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.GroupState;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Starts routers one after the other while publications arrive at a fixed rate. After each start, it measures each
- * router's share of the publications and the longest pause of a partition during the rebalance. At the end, it checks
- * that no publication was lost. Not thread-safe.
+ * Measures how the rate of deliveries grows with the number of router processes. Each router gets the same small share
+ * of a core, so that a small machine can stand in for a cluster.
+ *
+ * <p>First, routers are added to a system with too few partitions. Then {@code topics expand} adds partitions, and the
+ * routers are removed again. At the end, all deliveries are audited. Runs once, on one thread.
  */
 final class ScaleOut {
 
-    static final int PARTITIONS = 12;
+    /** The size of the warm-up, in rounds. */
+    private static final int WARM_UP = 3;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final long POLL_MILLIS = 5;
-
-    private final int rate;
-    private final int seconds;
-    private final Progress progress;
     private final FixedRateFixture fixture;
-    private final RouterConfig config;
+    private final RouterProcesses routers;
+    private final RouteWorkload workload;
+    private final Progress progress;
+    private long published;
 
-    ScaleOut(FixedRateFixture fixture, int rate, int seconds, Progress progress) {
-        this.rate = rate;
-        this.seconds = seconds;
-        this.progress = progress;
+    /**
+     * The figures of one round.
+     *
+     * @param rate the deliveries per second, from the first publication until the last delivery is in Kafka
+     * @param percent the share of a core that the busiest router has used
+     */
+    private record LimitedRound(double rate, double percent) {}
+
+    /**
+     * Prepares a run on the fixture's Kafka topics.
+     *
+     * @param workload the input for one edge; a round has its {@code records} for each router that has a partition
+     */
+    ScaleOut(FixedRateFixture fixture, RouterProcesses routers, RouteWorkload workload, Progress progress) {
         this.fixture = fixture;
-        this.config = fixture.config("router");
-    }
-
-    void measure(RouteWorkload workload, int instances, Result.Builder result)
-            throws MeasurementException, InterruptedException, ExecutionException {
-
-        workload.writeFilters(fixture.inputs());
-        List<MeasuredRouter> routers = new ArrayList<>();
-        try (Admin admin = Admin.create(config.kafka().base("perf-admin"));
-                TopicReader reader = TopicReader.open(config.kafka().consumer("perf-pauses"))) {
-            FixedRateLoad load = fixture.inputs().sendAtRate(workload.publications(fixture.inputs()), rate);
-            try (load) {
-                while (routers.size() < instances) {
-                    routers.add(MeasuredRouter.start(config));
-                    join(routers, load, admin, reader, result);
-                }
-            }
-            invariants(routers, load, result);
-        } finally {
-            routers.forEach(MeasuredRouter::close);
-        }
-    }
-
-    private void join(
-            List<MeasuredRouter> routers, FixedRateLoad load, Admin admin, TopicReader reader, Result.Builder result)
-            throws MeasurementException, InterruptedException, ExecutionException {
-        String step = "instances " + routers.size() + ":";
-        PauseMonitor pauses =
-                new PauseMonitor(reader.assign(List.of(fixture.deliveries())).seekToEnd());
-        long begin = System.nanoTime();
-        while (!isAssigned(admin, routers.size())
-                || routers.stream().anyMatch(router -> router.processed() == 0)
-                || load.sent() - processed(routers) > rate) {
-            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
-                throw new MeasurementException(step + " the partitions are not shared after " + TIMEOUT);
-            }
-            pauses.poll();
-        }
-        List<Double> shares = shares(routers, pauses);
-        if (routers.size() > 1) {
-            result.figure(Measurement.single(
-                    step + " longest pause of a partition while it joins", "ms", pauses.longestMillis()));
-        }
-        Measurement largest = Measurement.single(
-                step + " largest share ÷ an even one",
-                "×",
-                shares.stream().mapToDouble(s -> s * routers.size()).max().orElseThrow());
-        result.figure(largest);
-        progress.line(String.format(Locale.ROOT, "%s shares %s", step, shares));
-    }
-
-    private List<Double> shares(List<MeasuredRouter> routers, PauseMonitor pauses) {
-        List<Long> before = routers.stream().map(MeasuredRouter::processed).toList();
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(seconds)) {
-            pauses.poll();
-        }
-        List<Long> routed = new ArrayList<>();
-        for (int i = 0; i < routers.size(); i++) {
-            routed.add(routers.get(i).processed() - before.get(i));
-        }
-        double all = routed.stream().mapToLong(Long::longValue).sum();
-        return routed.stream().map(n -> n / all).toList();
+        this.routers = routers;
+        this.workload = workload;
+        this.progress = progress;
     }
 
     /**
-     * Returns whether the consumer group is stable with this many members, and the partitions are divided evenly among
-     * them.
+     * Measures each number of routers, before and after an expansion to two partitions for each router.
+     *
+     * @param percent the share of a core that each router gets
      */
-    private boolean isAssigned(Admin admin, int members) throws InterruptedException, ExecutionException {
-        String group = config.group();
-        ConsumerGroupDescription description = Objects.requireNonNull(
-                admin.describeConsumerGroups(List.of(group)).all().get().get(group));
-        int most = (PARTITIONS + members - 1) / members;
-        return description.groupState() == GroupState.STABLE
-                && description.members().size() == members
-                && description.members().stream()
-                        .mapToLong(member -> member.assignment().topicPartitions().stream()
-                                .filter(partition ->
-                                        partition.topic().equals(config.topics().publications()))
-                                .count())
-                        .allMatch(partitions -> partitions >= 1 && partitions <= most);
-    }
+    void measure(NavigableSet<Integer> counts, int percent, int rounds, Result.Builder result)
+            throws MeasurementException, InterruptedException, ExecutionException {
+        Graph.Line before = report(steps(counts, percent, rounds), result);
+        progress.line("routers: topics expand");
+        routers.expand(2 * counts.last());
+        Graph.Line after = report(steps(counts.descendingSet(), percent, rounds), result);
 
-    private void invariants(List<MeasuredRouter> routers, FixedRateLoad load, Result.Builder result)
-            throws InterruptedException {
-        long begin = System.nanoTime();
-        while (processed(routers) < load.acknowledged()) {
-            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
-                break;
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        // The routers are closed before the audit, because closing flushes their producers.
-        routers.forEach(MeasuredRouter::close);
-        routers.clear();
+        // A router that stops flushes its producer, so that the audit also sees late duplicates.
+        routers.running().forEach(ChildProcess::stop);
         RouteAudit audit = new RouteAudit(entity -> 1);
         fixture.audit(audit, 0);
-        result.invariant("instances: publications acknowledged", load.sent(), load.acknowledged())
-                .invariant(
-                        "instances: publications delivered",
-                        load.acknowledged(),
-                        audit.deliveries() - audit.duplicates())
-                .note("instances: " + audit.duplicates() + " duplicate deliveries, which edges discard");
+        String title = "Router processes, each limited to " + percent + " % of a core";
+        result.graph(new Graph("routers", title, "routers", "deliveries/s", false, false, List.of(after, before)))
+                .invariant("routers: deliveries", published, audit.deliveries())
+                .invariant("routers: duplicate deliveries", 0, audit.duplicates())
+                .invariant("routers: wrong deliveries", 0, audit.wrong())
+                .note("routers: processes without the optimizing compiler, limited by SIGSTOP and SIGCONT");
     }
 
-    private static long processed(List<MeasuredRouter> routers) {
-        return routers.stream().mapToLong(MeasuredRouter::processed).sum();
+    /** Writes the filters of the current generation, and returns the rounds for each number of routers. */
+    private NavigableMap<Integer, List<LimitedRound>> steps(NavigableSet<Integer> counts, int percent, int rounds)
+            throws MeasurementException, InterruptedException, ExecutionException {
+        NavigableMap<Integer, List<LimitedRound>> measured = new TreeMap<>();
+        routers.scaleTo(counts.first());
+        try (InputWriter inputs = routers.openInputs()) {
+            long from = fixture.end();
+            workload.writeFilters(inputs);
+            routers.await("the interests to be applied", () -> fixture.end() >= from + inputs.interests());
+            List<ProducerRecord<byte[], byte[]>> publications = workload.publications(inputs);
+            for (int count : counts) {
+                progress.line(name(count) + " measuring");
+                routers.scaleTo(count);
+                int records = workload.records() * Math.min(count, routers.partitions());
+                route(inputs, publications, WARM_UP * records);
+                List<LimitedRound> step = new ArrayList<>();
+                while (step.size() < rounds) {
+                    CpuLimit limit = new CpuLimit(routers.running(), percent);
+                    try (limit) {
+                        step.add(route(inputs, publications, records));
+                    }
+                }
+                measured.put(count, step);
+            }
+        }
+        return measured;
     }
 
-    /**
-     * Follows the deliveries, and records the longest time for which any partition of {@code publications} caused none.
-     */
-    private static final class PauseMonitor {
-        private final TopicReader reader;
-        private final long[] since = new long[PARTITIONS];
-        private long longest;
-
-        PauseMonitor(TopicReader reader) {
-            this.reader = reader;
-            Arrays.fill(since, System.nanoTime());
+    /** Sends {@code records} of the publications in turn, as fast as possible, and waits for their deliveries. */
+    private LimitedRound route(InputWriter inputs, List<ProducerRecord<byte[], byte[]>> publications, int records)
+            throws MeasurementException, InterruptedException, ExecutionException {
+        long end = fixture.end() + records;
+        Map<ChildProcess, Duration> cpu =
+                routers.running().stream().collect(Collectors.toMap(router -> router, ChildProcess::cpuTime));
+        long begin = System.nanoTime();
+        for (int i = 0; i < records; i++) {
+            inputs.send(publications.get((int) (published++ % publications.size())));
         }
+        inputs.flush();
+        routers.await(records + " deliveries", () -> fixture.end() >= end);
+        double nanos = System.nanoTime() - begin;
+        cpu.replaceAll((router, before) -> router.cpuTime().minus(before));
+        return new LimitedRound(
+                1e9 * records / nanos, 100 * Collections.max(cpu.values()).toNanos() / nanos);
+    }
 
-        void poll() {
-            List<ConsumerRecord<byte[], byte[]>> records = reader.poll(Duration.ofMillis(POLL_MILLIS));
-            long now = System.nanoTime();
-            for (long last : since) {
-                longest = Math.max(longest, now - last);
+    /** Adds the figures of the current generation, and returns its line of the chart. */
+    private Graph.Line report(NavigableMap<Integer, List<LimitedRound>> measured, Result.Builder result) {
+        List<Measurement> rates = new ArrayList<>();
+        measured.forEach((count, rounds) -> {
+            Measurement rate = Measurement.each(name(count) + " rate", "deliveries/s", rounds, LimitedRound::rate);
+            result.figure(rate)
+                    .figure(Measurement.each(name(count) + " busiest", "% of a core", rounds, LimitedRound::percent));
+            if (!rates.isEmpty()) {
+                result.figure(
+                        Measurement.ratio(name(count) + " rate ÷ routers " + measured.firstKey(), rate, rates.get(0)));
             }
-            for (ConsumerRecord<byte[], byte[]> record : records) {
-                RouteAudit.deliveryIn(record).ifPresent(delivery -> since[delivery.getPartition()] = now);
-            }
-        }
+            rates.add(rate);
+        });
+        return new Graph.Line(
+                routers.partitions() + " partitions",
+                measured.keySet().stream().map(Integer::doubleValue).toList(),
+                rates.stream().map(Measurement::median).toList());
+    }
 
-        double longestMillis() {
-            return longest / 1e6;
-        }
+    private String name(int count) {
+        return "routers " + count + ", partitions " + routers.partitions() + ":";
     }
 }

@@ -22,13 +22,19 @@ class ScaleBenchmarkIT {
         String servers = TestKafka.shared().bootstrapServers();
 
         Result result = Benchmarks.run(
-                "route scale --partitions 1,3 --edges 2 --neighborhoods 20 --instances 2"
-                        + " --records 5000 --rounds 1 --entities 200 --payload 64 --rate 500 --seconds 1",
+                "route scale --partitions 1,3 --edges 2 --neighborhoods 20 --routers 1,2"
+                        + " --records 5000 --rounds 1 --entities 200 --payload 64 --router-records 10000",
                 "--kafka=" + servers);
 
         assertThat(result.invariants()).contains(new Invariant("edges 2: deliveries", 2 * 2 * 5_000, 2 * 2 * 5_000));
-        assertThat(result.figures()).extracting(Measurement::of).contains("instances 2: largest share ÷ an even one");
-        assertThat(result.graphs()).hasSize(3);
+        // The steps have 1, 1, 2 and 1 routers with a partition. Each has one round, and a warm-up of three rounds.
+        assertThat(result.invariants()).contains(new Invariant("routers: deliveries", 5 * 4 * 10_000, 5 * 4 * 10_000));
+        assertThat(result.figures()).extracting(Measurement::of).contains("routers 2, partitions 4: rate ÷ routers 1");
+        assertThat(result.figures())
+                .filteredOn(figure -> figure.unit().equals("% of a core"))
+                .hasSize(4)
+                .allSatisfy(figure -> assertThat(figure.max()).as(figure.of()).isLessThan(25));
+        assertThat(result.graphs()).hasSize(4);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(admin.listTopics().names().get())
