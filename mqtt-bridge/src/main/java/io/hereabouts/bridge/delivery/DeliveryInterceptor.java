@@ -28,6 +28,11 @@ public interface DeliveryInterceptor {
         return null;
     }
 
+    /** Returns whether a subscription may receive a delivery that its restored session reads while it catches up. */
+    default boolean admitsMissed(Routed routed, Subscription subscription) {
+        return true;
+    }
+
     /** Called when Kafka has lost records, so that stored offsets of deliveries may now refer to other records. */
     default void possibleLoss() {}
 }

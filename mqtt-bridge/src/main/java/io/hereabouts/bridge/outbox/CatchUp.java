@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.outbox;
 
+import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.LogPosition;
@@ -16,6 +17,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,6 +92,7 @@ final class CatchUp {
     private final Events events;
     private final Outboxes outboxes;
     private final ClientTable sessions;
+    private final List<DeliveryInterceptor> interceptors;
     private final LongSupplier consumed;
     private final Map<EdgeId, Scan> scans = new LinkedHashMap<>();
 
@@ -131,6 +134,7 @@ final class CatchUp {
             FanOut fanOut,
             Outboxes outboxes,
             ClientTable sessions,
+            List<DeliveryInterceptor> interceptors,
             LongSupplier consumed) {
         this.edge = subscriptions.edge();
         this.logs = logs;
@@ -140,6 +144,7 @@ final class CatchUp {
         this.events = fanOut.events();
         this.outboxes = outboxes;
         this.sessions = sessions;
+        this.interceptors = interceptors;
         this.consumed = consumed;
     }
 
@@ -424,8 +429,9 @@ final class CatchUp {
         Predicate<String> isNew = client -> accepted.computeIfAbsent(
                 client, first -> outboxOf(client).progress.accept(routed));
         List<Detected> detected = detects ? fanOut.detect(handles, routed, reads.and(isNew)) : List.of();
-        for (Recipient recipient :
-                fanOut.expand(handles, routed.message(), each -> reads.test(each.client()), detected)) {
+        Predicate<Subscription> included = each -> reads.test(each.client())
+                && interceptors.stream().allMatch(interceptor -> interceptor.admitsMissed(routed, each));
+        for (Recipient recipient : fanOut.expand(handles, routed.message(), included, detected)) {
             Outbox outbox = outboxOf(recipient.client());
             if (recipient.group() != null
                     || (recipient.qos() == 0 && !outbox.detectsEvents())

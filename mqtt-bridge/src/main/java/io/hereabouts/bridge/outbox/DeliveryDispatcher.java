@@ -86,8 +86,9 @@ public final class DeliveryDispatcher {
         this.metrics = metrics;
         this.logs = logs;
         this.interceptors = List.copyOf(interceptors);
-        this.catchUp = new CatchUp(logs, subscriptions, activations, fanOut, outboxes, sessions, () -> position()
-                .offset());
+        this.catchUp = new CatchUp(
+                logs, subscriptions, activations, fanOut, outboxes, sessions, this.interceptors, () -> position()
+                        .offset());
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
         this.position = start.position();

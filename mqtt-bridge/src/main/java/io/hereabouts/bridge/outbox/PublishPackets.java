@@ -42,7 +42,9 @@ final class PublishPackets {
         if (copy.message == null) {
             return DropReason.RETENTION;
         }
-        if (!duplicate && !fanOut.isInside(copy.recipient.client(), copy.message)) {
+        // A client is owed a retained message for having been at its place, even if it has only passed through.
+        boolean isOwed = duplicate || copy.recipient.retain() == RetainFlag.RETAINED;
+        if (!isOwed && !fanOut.isInside(copy.recipient.client(), copy.message)) {
             return DropReason.OUTSIDE_GEOFENCE;
         }
         return copy.recipient.form().fits(copy.message) ? null : DropReason.PACKET_TOO_LARGE;

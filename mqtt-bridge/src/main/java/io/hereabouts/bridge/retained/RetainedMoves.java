@@ -20,6 +20,7 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -27,6 +28,7 @@ import io.hereabouts.schemas.subscription.Subscription;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An ordinary move is searched at once, so the messages are queued before the PUBACK of the move. A search among
  * many messages runs on another thread. A client has one search at a time, and its other moves wait meanwhile. They
- * also wait while the client exceeds its CPU quota, and while its session catches up on older messages.
+ * also wait while the client exceeds its CPU quota.
  *
  * <p>On an ordinary edge, a new version of a message reaches {@link RetainedPlaces} before or after its live delivery.
  * If it is indexed first, a move can send it, and its live delivery and all older ones are then skipped. If it is
@@ -123,6 +125,9 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
 
     /** The origins of the moves that have not been searched yet, by client id. */
     private final Map<String, Deque<Origin>> waiting = new HashMap<>();
+
+    /** The origins of the moves that restored sessions may have made, by client id. */
+    private final Map<String, List<Origin>> assumed = new HashMap<>();
 
     /** The clients whose last search is still running or sending, each with the future of that search. */
     private final Map<String, CompletableFuture<Void>> busy = new HashMap<>();
@@ -199,7 +204,11 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
                 each -> each.key().equals(follower.key()) ? new Move.Place(location, from) : placeOf(each, location),
                 copies.count(),
                 isJitter);
-        var unused = routed.whenComplete((done, failure) -> moved(follower.client(), origin));
+        if (from == null && clients.of(follower.client()).isCatchingUp()) {
+            afterCatchUp(follower.client(), origin);
+        } else {
+            var unused = routed.whenComplete((done, failure) -> moved(follower.client(), origin));
+        }
     }
 
     private static boolean isJitter(@Nullable Location from, Location to) {
@@ -219,11 +228,22 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
     /** The stored location can be out of date, so the client may lack a message that matches at that location. */
     @Override
     public void recovered(String client) {
-        var unused = clientMoved(client, /* from= */ null, completedFuture(null));
+        if (!places.isEmpty() && subscriptions.locations().of(client) != null) {
+            afterCatchUp(client, new Origin(each -> placeOf(each, null), copies.count(), /* isJitter= */ false));
+        }
+    }
+
+    /**
+     * Searches for an assumed move when the session has caught up. The messages may have matched all along, so their
+     * older versions must not be skipped.
+     */
+    private void afterCatchUp(String client, Origin origin) {
+        assumed.computeIfAbsent(client, first -> new ArrayList<>(1)).add(origin);
     }
 
     @Override
     public void removed(String client) {
+        assumed.remove(client);
         waiting.remove(client);
         busy.remove(client);
     }
@@ -255,13 +275,16 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
 
     /** Searches for the moves that had to wait. Must be called at each tick. */
     void searchWaiting() {
+        for (String client : List.copyOf(assumed.keySet())) {
+            if (!clients.of(client).isCatchingUp()) {
+                Objects.requireNonNull(assumed.remove(client)).forEach(origin -> moved(client, origin));
+            }
+        }
         List.copyOf(waiting.keySet()).forEach(client -> search(client, 0));
     }
 
     private void search(String client, long earnedNanos) {
-        if (!waiting.containsKey(client)
-                || busy.containsKey(client)
-                || clients.of(client).isCatchingUp()) {
+        if (!waiting.containsKey(client) || busy.containsKey(client)) {
             return;
         }
         CpuQuotas.Quota quota = quotaOf(client);
@@ -423,11 +446,25 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
         return subscription -> {
             boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
-            if (isNew && dependsOnPlace(subscription, hasGeofence)) {
+            if (isNew
+                    && dependsOnPlace(subscription, hasGeofence)
+                    && !clients.of(subscription.client()).isCatchingUp()) {
                 copies.add(subscription, key, position);
             }
             return isNew;
         };
+    }
+
+    @Override
+    public boolean admitsMissed(Routed routed, Subscription subscription) {
+        Publication publication = routed.message().publication();
+        return !publication.getRetain()
+                || copies.atLeast(
+                                subscription,
+                                new RetainedKey(
+                                        publication.getTopic(), routed.message().key()),
+                                positionOf.apply(routed))
+                        .isEmpty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Sets;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
@@ -297,8 +298,8 @@ class StandingMessagesIT {
         }
         CompletableFuture.allOf(driving.toArray(CompletableFuture<?>[]::new)).get(3, TimeUnit.MINUTES);
 
-        await().atMost(FieldStack.TIMEOUT)
-                .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrderElementsOf(expected));
+        await().untilAsserted(() ->
+                assertThat(Sets.symmetricDifference(expected, received)).isEmpty());
     }
 
     private static Location locationOf(String[] position) {
