@@ -11,6 +11,7 @@ import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.MqttOptions;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.runtime.settings.DurationConverter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,9 +38,12 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "hereabouts pub -t traffic/now --entity detector/62 -m '{\"speed\": 57}'",
-            "hereabouts pub -t buses/7 --entity bus/7 --location 'POINT (13.4 52.5)' -n"
+            "hereabouts pub -t buses/7 --entity bus/7 --location 'POINT (13.4 52.5)' -n",
+            "hereabouts pub -t ice -r --expiry 2h --geofence 'CIRCLE (13.4 52.5, 900)' -m ice"
         })
 public final class PubCommand implements Callable<Integer> {
+
+    private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
 
     @Mixin
     private MqttOptions mqtt;
@@ -64,6 +68,12 @@ public final class PubCommand implements Callable<Integer> {
             names = {"-r", "--retain"},
             description = "publish a retained message")
     private boolean retain;
+
+    @Option(
+            names = "--expiry",
+            paramLabel = "DURATION",
+            description = "Message Expiry Interval, such as 90s or 2h; default: the message does not expire")
+    private @Nullable String expiry;
 
     @Option(names = "--user-property", paramLabel = "NAME=VALUE", description = "add a user property; repeatable")
     private List<String> userProperties = List.of();
@@ -186,14 +196,25 @@ public final class PubCommand implements Callable<Integer> {
                 }
                 properties = properties.add(property.substring(0, equals), property.substring(equals + 1));
             }
-            return Mqtt5Publish.builder()
+            var publish = Mqtt5Publish.builder()
                     .topic(TopicName.parse(topic).value())
                     .qos(session.qos())
                     .retain(retain)
-                    .userProperties(properties.build())
-                    .build();
+                    .userProperties(properties.build());
+            return expiry == null
+                    ? publish.build()
+                    : publish.messageExpiryInterval(seconds(expiry)).build();
         } catch (IllegalArgumentException e) {
             throw new InputException("-t " + topic + ": " + e.getMessage());
         }
+    }
+
+    private static long seconds(String expiry) throws InputException {
+        long seconds = InputException.checked("--expiry: ", () -> DurationConverter.parse(expiry))
+                .toSeconds();
+        if (seconds < 1 || seconds > MAX_EXPIRY_SECONDS) {
+            throw new InputException("--expiry is " + expiry + ", expected 1s to " + MAX_EXPIRY_SECONDS + "s");
+        }
+        return seconds;
     }
 }

@@ -352,6 +352,44 @@ class CommandsIT {
     }
 
     @Test
+    @Order(44)
+    void shouldPublishARetainedMessageWithAPlaceAndAnExpiry() throws Exception {
+        String[] pub = {
+            "pub",
+            "-p",
+            String.valueOf(stack.mqttPort()),
+            "-r",
+            "-q",
+            "1",
+            "-t",
+            "warnings/ice",
+            "--entity",
+            "hazard/17"
+        };
+        assertThat(CommandResult.of(
+                                pub,
+                                "--location",
+                                "POINT (13.405 52.5)",
+                                "--geofence",
+                                "AROUND (2000)",
+                                "-m",
+                                "ice",
+                                "--expiry",
+                                "2h")
+                        .code())
+                .isZero();
+
+        try (MqttTestClient car = MqttTestClient.connected(stack.mqttPort(), "driver")) {
+            car.publish("hereabouts/location", MqttQos.AT_LEAST_ONCE, "POINT (13.4 52.5)");
+            car.subscribe("warnings/#", MqttQos.AT_LEAST_ONCE);
+            await().until(() -> car.payloads().contains("ice"));
+            assertThat(car.received().element().getMessageExpiryInterval().orElseThrow())
+                    .isBetween(7_000L, 7_200L);
+        }
+        assertThat(CommandResult.of(pub, "-n").code()).isZero();
+    }
+
+    @Test
     @Order(45)
     void shouldKeepToTheNeighborhoodWhenItHasToConnectAgain() throws Exception {
         String[] connection = {"-p", String.valueOf(stack.mqttPort()), "-i", "twice"};

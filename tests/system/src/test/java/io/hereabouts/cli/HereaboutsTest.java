@@ -57,6 +57,8 @@ class HereaboutsTest {
                 "sub -t a --for soon|'soon' is not a duration",
                 "pub -t a/+ -m x|'+' at index 2",
                 "pub -t a|-m=TEXT",
+                "pub -t a -m x --expiry 0s|--expiry is 0s, expected 1s to",
+                "pub -t a -m x --expiry soon|--expiry: 'soon' is not a duration",
                 "pub -t a -m x -p 99999|-p is 99999, expected 1 to 65535",
                 "pub -t a -m x -k 70000|-k is 70000, expected 0 to 65535",
                 "pub -t a -m x --user-property y|--user-property y: expected NAME=VALUE",
