@@ -42,6 +42,7 @@ public final class BadLineException extends Exception {
         ENTITY,
         TOPIC,
         LOCATION,
+        GEOFENCE,
         PAYLOAD;
 
         String tag() {

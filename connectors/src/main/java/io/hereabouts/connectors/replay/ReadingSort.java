@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class ReadingSort implements AutoCloseable {
         inMemory.add(reading);
         bytes += OVERHEAD_BYTES
                 + reading.payload().length()
+                + Objects.toString(reading.geofence(), "").length()
                 + reading.topic().value().length()
                 + reading.entity().value().length();
         if (bytes > memory) {

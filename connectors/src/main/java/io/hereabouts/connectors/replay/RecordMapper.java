@@ -62,9 +62,11 @@ public final class RecordMapper {
                 partition -> new RowMapper(mapping, EventWindow.ALL, 0, record.topic() + "-" + partition));
         try {
             RowMapper.Result result = mapper.map(new RowMapper.Row(record.offset(), value, json(value), kafka(record)));
+            long now = System.currentTimeMillis();
             List<Mapped> publications = result.readings.stream()
-                    .map(each ->
-                            new Mapped(each.entity(), each.publication(mapping, PUBLISHER, properties), each.isNoFix()))
+                    .filter(each -> !each.hasEnded(now))
+                    .map(each -> new Mapped(
+                            each.entity(), each.publication(mapping, PUBLISHER, properties, now), each.isNoFix()))
                     .toList();
             return new Result(publications, result.problem);
         } catch (BadLineException e) {

@@ -21,6 +21,9 @@ public final class Replay {
     private static final String PUBLISHER = "hereabouts-replay";
     private static final long SORTING_STEP = 10_000;
 
+    /** A sink retains its publications only when it is flushed. That happens before a pause, and after this many. */
+    private static final long RETAINING_STEP = 1_000;
+
     private final ReplayConfig config;
     private final PublicationSink sink;
     private final PaceClock clock;
@@ -141,7 +144,12 @@ public final class Replay {
     }
 
     private void sendAll(Readings readings) throws IOException, SinkFailedException, InterruptedException {
+        long count = 0;
         for (ReplayedReading r = readings.next(); r != null; r = readings.next()) {
+            if (r.hasEnded(System.currentTimeMillis())) {
+                counters.warning(config.files().get(r.file()), r.line(), RowWarning.ENDED);
+                continue;
+            }
             if (counters.isOutOfOrder(r.eventTime())) {
                 counters.warning(config.files().get(r.file()), r.line(), RowWarning.OUT_OF_ORDER);
             }
@@ -149,12 +157,18 @@ public final class Replay {
                 pacer = new Pacer(config.pace(), r.eventTime(), clock.nanoTime());
             }
             long wait = pacer.waitNanos(r.eventTime(), clock.nanoTime());
+            if (config.mapping().retain() && (wait > 0 || ++count % RETAINING_STEP == 0)) {
+                sink.flush();
+            }
             if (wait > 0) {
                 clock.sleep(wait);
             }
             sink.awaitCapacity(progress::waiting);
-            Publication publication =
-                    r.publication(config.mapping(), PUBLISHER, List.of(ReplayedProperty.mark(config.names())));
+            Publication publication = r.publication(
+                    config.mapping(),
+                    PUBLISHER,
+                    List.of(ReplayedProperty.mark(config.names())),
+                    System.currentTimeMillis());
             if (r.isNoFix()) {
                 sink.sendWithoutFix(r.entity(), publication);
             } else {

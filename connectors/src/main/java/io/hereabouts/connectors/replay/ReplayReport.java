@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sent the number of publications passed to the sink
  * @param acknowledged the number of publications that were acknowledged before the replay ended
  * @param refused the number of publications that the destination rejected, by its reason
- * @param warnings the number of warnings about published rows, by {@link RowWarning#tag()}
+ * @param warnings the number of warnings about valid rows, by {@link RowWarning#tag()}
  * @param pausesCut the number of pauses in event time that were shortened to the maximum gap
  * @param firstEvent the earliest event time sent; null if nothing was sent
  * @param lastEvent the latest event time sent; null if nothing was sent

@@ -3,6 +3,7 @@ package io.hereabouts.connectors.replay;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param publicationId 32 hexadecimal digits, from {@link PublicationIds}
  * @param location the row's position, which is 0,0 if the device had no fix; null if the row has none
  * @param accuracy the accuracy of the position in meters; 0 if it is unknown
+ * @param geofence the valid text of the message's geofence; null if it has none
+ * @param expires when the message ends, in milliseconds since 1970
  */
 record ReplayedReading(
         long eventTime,
@@ -31,27 +35,34 @@ record ReplayedReading(
         String publicationId,
         String payload,
         @Nullable Location location,
-        float accuracy) {
+        float accuracy,
+        @Nullable String geofence,
+        OptionalLong expires) {
 
     /** Orders by event time. Readings with the same time are ordered by file, and then by line number. */
     static final Comparator<ReplayedReading> BY_TIME = Comparator.comparingLong(ReplayedReading::eventTime)
             .thenComparingInt(ReplayedReading::file)
             .thenComparingLong(ReplayedReading::line);
 
-    Publication publication(RowMapping mapping, String publisher, List<UserProperty> properties) {
+    boolean hasEnded(long now) {
+        return expires.isPresent() && expires.getAsLong() <= now;
+    }
+
+    /** @param now the time from which the Message Expiry Interval counts, in milliseconds since 1970 */
+    Publication publication(RowMapping mapping, String publisher, List<UserProperty> properties, long now) {
         return new Publication(
                 topic.value(),
                 location == null || location.isNoFix()
                         ? null
                         : new LonLat(location.lon(), location.lat(), accuracy, /* shown= */ true, null),
-                null,
+                geofence,
                 publicationId,
                 publisher,
                 "",
                 mapping.qos(),
-                false,
+                mapping.retain(),
                 eventTime,
-                null,
+                Metadata.expiryInterval(expires, now),
                 1,
                 "application/json",
                 null,

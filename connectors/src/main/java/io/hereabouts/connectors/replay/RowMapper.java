@@ -3,10 +3,12 @@ package io.hereabouts.connectors.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
+import io.hereabouts.rules.device.Mapping;
 import io.hereabouts.rules.device.MappingInput;
 import io.hereabouts.rules.device.Metadata;
 import java.nio.ByteBuffer;
@@ -93,6 +95,8 @@ final class RowMapper {
                     switch (problem.key()) {
                         case "to" -> Kind.TOPIC;
                         case "entity" -> Kind.ENTITY;
+                        case "geofence" -> Kind.GEOFENCE;
+                        case "expires" -> Kind.TIME;
                         default -> Kind.PAYLOAD;
                     };
             result.refuse(problem.index(), kind, problem.key() + ": " + problem.reason());
@@ -122,11 +126,25 @@ final class RowMapper {
                     "location: " + metadata.missing().get("location"));
             return;
         }
+        try {
+            checkGeofence(metadata);
+        } catch (IllegalArgumentException e) {
+            result.refuse(derived.index(), Kind.GEOFENCE, "geofence: " + e.getMessage());
+            return;
+        }
         Optional.ofNullable(input.warnings.remove(time)).ifPresent(result.warnings::add);
         if (metadata.hasRejectedPosition()) {
             result.warnings.add(RowWarning.NO_FIX);
         }
         result.readings.add(reading(derived, input.row, time));
+    }
+
+    /** Validates the geofence here, because no edge does that for a publication that is written directly to Kafka. */
+    private static void checkGeofence(Metadata metadata) {
+        String text = metadata.geofence();
+        if (text != null && Mapping.parseGeofence(text) instanceof Geofence.Around && metadata.location() == null) {
+            throw new IllegalArgumentException("AROUND needs a location, and the row has none");
+        }
     }
 
     private ReplayedReading reading(Derived derived, Row row, long time) {
@@ -140,7 +158,17 @@ final class RowMapper {
         var at = metadata.location();
         Location location = at != null ? at.location() : metadata.hasRejectedPosition() ? NO_FIX : null;
         return new ReplayedReading(
-                time, file, row.number, entity, derived.topic(), id, payload, location, at == null ? 0 : at.accuracy());
+                time,
+                file,
+                row.number,
+                entity,
+                derived.topic(),
+                id,
+                payload,
+                location,
+                at == null ? 0 : at.accuracy(),
+                metadata.geofence(),
+                metadata.expires());
     }
 
     /** A row as the mapping sees it. It notes what daylight saving time has done to the times of the row. */

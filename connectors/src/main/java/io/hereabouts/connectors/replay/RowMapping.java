@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The mapping of a replay or a source, as described in {@code docs/guides/replay.md}. It has the keys of a publish rule
- * except {@code topic}, and also {@code qos} and {@code file}. Immutable.
+ * except {@code topic}, and also {@code qos}, {@code retain} and {@code file}. Immutable.
  *
  * @param shared the keys that a publish rule has too
  * @param zone the value of {@code time-zone}; null if the mapping has none
@@ -24,7 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param keepsPayload whether the mapping has neither {@code each} nor {@code fields}
  */
 public record RowMapping(
-        Mapping shared, FileOptions file, int qos, @Nullable ZoneId zone, boolean isJson, boolean keepsPayload) {
+        Mapping shared,
+        FileOptions file,
+        int qos,
+        boolean retain,
+        @Nullable ZoneId zone,
+        boolean isJson,
+        boolean keepsPayload) {
 
     /** JSON may be indented with tabs, which YAML does not allow. */
     private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
@@ -66,9 +72,7 @@ public record RowMapping(
             if (!file.columns().columns().isEmpty()) {
                 root.problem("file.name", "is allowed only for files");
             }
-            if (!root.has("time")) {
-                root.addDefaults("{\"time\": \"kafka.timestamp\", \"time-format\": \"epoch-millis\"}");
-            }
+            root.addDefaults("{\"time\": \"kafka.timestamp\"}");
             return of(root, file, Set.of("kafka"));
         });
     }
@@ -100,6 +104,7 @@ public record RowMapping(
                 Mapping.read(root.require("entity"), variables),
                 file,
                 Integer.parseInt(root.oneOf("qos", "1", "0", "2")),
+                root.flag("retain"),
                 root.parsed("time-zone", TimeFormat::zone).orElse(null),
                 isJson(root),
                 !root.has("each") && !root.has("fields"));

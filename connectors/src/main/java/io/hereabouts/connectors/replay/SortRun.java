@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Writes sorted readings to a temporary file of a {@link ReadingSort}, and reads them back. Not thread-safe. */
@@ -44,9 +45,7 @@ final class SortRun implements Readings {
         out.writeInt(r.file());
         out.writeLong(r.line());
         for (String text : List.of(r.entity().value(), r.topic().value(), r.publicationId(), r.payload())) {
-            byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-            out.writeInt(utf8.length);
-            out.write(utf8);
+            write(out, text);
         }
         Location location = r.location();
         out.writeBoolean(location != null);
@@ -55,6 +54,21 @@ final class SortRun implements Readings {
             out.writeDouble(location.lat());
         }
         out.writeFloat(r.accuracy());
+        String geofence = r.geofence();
+        out.writeBoolean(geofence != null);
+        if (geofence != null) {
+            write(out, geofence);
+        }
+        out.writeBoolean(r.expires().isPresent());
+        if (r.expires().isPresent()) {
+            out.writeLong(r.expires().getAsLong());
+        }
+    }
+
+    private static void write(DataOutputStream out, String text) throws IOException {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        out.writeInt(utf8.length);
+        out.write(utf8);
     }
 
     @Override
@@ -76,7 +90,9 @@ final class SortRun implements Readings {
                 text(),
                 text(),
                 in.readBoolean() ? new Location(in.readDouble(), in.readDouble()) : null,
-                in.readFloat());
+                in.readFloat(),
+                in.readBoolean() ? text() : null,
+                in.readBoolean() ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
     }
 
     private String text() throws IOException {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,9 @@ class ReadingSortTest {
                     "0123456789abcdef0123456789abcdef",
                     "{\"n\":" + line + "}",
                     line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90)),
-                    line % 3));
+                    line % 3,
+                    line % 5 == 0 ? "AROUND (" + line + ")" : null,
+                    line % 7 == 0 ? OptionalLong.of(line) : OptionalLong.empty()));
         }
         List<ReplayedReading> expected =
                 readings.stream().sorted(ReplayedReading.BY_TIME).toList();

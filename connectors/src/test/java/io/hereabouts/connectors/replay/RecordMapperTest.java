@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Publication;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,42 @@ class RecordMapperTest {
         assertThat(publication.getPayload().array())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("{ \"speed\": 57.0 }");
+    }
+
+    @Test
+    void shouldRetainARecordWithItsGeofenceUntilItsEnd() throws Exception {
+        String mapping = "{entity: e, to: t, retain: true, geofence: '{/area}', expires: /end, time-format: iso}";
+        String value = "{\"area\": \"%s\", \"end\": \"%s\"}";
+        Instant end = Instant.now().plusSeconds(3_600);
+
+        Publication publication = map(mapping, 0, 0, null, value.formatted("CIRCLE (13 52, 9)", end));
+
+        assertThat(publication.getRetain()).isTrue();
+        assertThat(publication.getGeofence()).isEqualTo("CIRCLE (13 52, 9)");
+        assertThat(publication.getMessageExpiryInterval()).isBetween(3_000L, 3_600L);
+        assertThat(publication.getEventTime()).isEqualTo(1_234);
+        assertThatThrownBy(() -> map(mapping, 0, 0, null, value.formatted("AROUND (9)", end)))
+                .hasMessage("geofence: AROUND needs a location, and the row has none");
+        assertThatThrownBy(() -> map(mapping, 0, 0, null, value.formatted("ENTITY (a)", end)))
+                .hasMessageStartingWith("geofence: cannot name an entity");
+        byte[] ended = value.formatted("CIRCLE (13 52, 9)", Instant.EPOCH).getBytes(StandardCharsets.UTF_8);
+        assertThat(new RecordMapper(RowMapping.parseForRecords(mapping))
+                        .map(
+                                new ConsumerRecord<>(
+                                        "in",
+                                        0,
+                                        0,
+                                        1,
+                                        TimestampType.CREATE_TIME,
+                                        0,
+                                        0,
+                                        null,
+                                        ended,
+                                        new RecordHeaders(),
+                                        Optional.empty()),
+                                ended,
+                                List.of()))
+                .isEqualTo(new RecordMapper.Result(List.of(), null));
     }
 
     @Test

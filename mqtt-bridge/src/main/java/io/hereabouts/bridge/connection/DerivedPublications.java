@@ -74,7 +74,10 @@ final class DerivedPublications {
                 .forEach(one -> leaveOut(original, one.index(), one.items(), one.key() + ": " + one.reason()));
         return derivation.publications().stream()
                 .map(one -> new PreparedRecord(
-                        one.topic().value().length() + one.payload().remaining() + propertyBytes,
+                        one.topic().value().length()
+                                + one.payload().remaining()
+                                + one.metadata().geofenceLength()
+                                + propertyBytes,
                         isReplayed,
                         () -> write(original, one)))
                 .toList();
@@ -110,7 +113,7 @@ final class DerivedPublications {
         }
     }
 
-    /** Copies the user properties of the original, except those that would override what the rule has read. */
+    /** Copies the properties of the original, except those that would override what the rule has read. */
     private ApplicationMessage toMessage(ApplicationMessage original, Derived publication) {
         Metadata read = publication.metadata();
         boolean ruleHasLocation = read.location() != null || read.missing().containsKey("location");
@@ -118,13 +121,14 @@ final class DerivedPublications {
                 .filter(one -> read.entity() == null || !one.getName().equals(names.entity()))
                 .filter(one -> !ruleHasLocation || !one.getName().equals(names.location()))
                 .filter(one -> read.time().isEmpty() || !one.getName().equals(names.eventTime()))
+                .filter(one -> read.geofence() == null || !one.getName().equals(names.geofence()))
                 .toList());
         return new ApplicationMessage(
                 publication.topic().value(),
                 Math.min(1, original.qos()),
                 original.retain(),
                 publication.payload(),
-                original.expirySeconds(),
+                read.expires().isPresent() ? null : original.expirySeconds(),
                 /* payloadFormat= */ 1,
                 "application/json",
                 /* responseTopic= */ null,

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.UnrecognizedMessages;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.ConnectPacket;
+import io.hereabouts.bridge.packet.UserProperties;
 import io.hereabouts.bridge.publish.PublishRules;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
@@ -153,7 +154,37 @@ final class PublicationReader {
         String key = publishing
                 .rules()
                 .keyOf(client.id(), topic, entity == null ? sent : List.of(entity.value()), grantsOf(client, topic));
-        return new Authorized(client, message, key, ofRule, Placement.isReplayed(message.properties(), names), scope);
+        boolean isReplayed = Placement.isReplayed(message.properties(), names);
+        return new Authorized(client, withGeofenceAndExpiry(message, ofRule), key, ofRule, isReplayed, scope);
+    }
+
+    /**
+     * Adds the geofence and the expiry of a rule to a message that lacks them, so that the later steps check them like
+     * the client's own. A message that clears a retained message gets neither.
+     */
+    private ApplicationMessage withGeofenceAndExpiry(ApplicationMessage message, Metadata ofRule) {
+        String geofence = ofRule.geofence();
+        if ((geofence == null && ofRule.expires().isEmpty())
+                || (message.retain() && !message.payload().hasRemaining())) {
+            return message;
+        }
+        List<UserProperty> properties = new ArrayList<>(message.properties().all());
+        if (geofence != null && message.properties().first(names.geofence()).isEmpty()) {
+            properties.add(new UserProperty(names.geofence(), geofence));
+        }
+        return new ApplicationMessage(
+                message.topic(),
+                message.qos(),
+                message.retain(),
+                message.payload(),
+                message.expirySeconds() == null
+                        ? Metadata.expiryInterval(ofRule.expires(), now())
+                        : message.expirySeconds(),
+                message.payloadFormat(),
+                message.contentType(),
+                message.responseTopic(),
+                message.correlationData(),
+                new UserProperties(properties));
     }
 
     private Predicate<Optional<EntityId>> grantsOf(Client client, String topic) {
@@ -204,16 +235,18 @@ final class PublicationReader {
                 RetainedScope.TOPIC_NAME));
     }
 
-    /** Counts the values that a rule has not found, unless the message has the user property in their place. */
+    /** Counts the values that a rule has not found, unless the message has its own in their place. */
     private void countMissing(ApplicationMessage message, Metadata ofRule) {
         for (String value : ofRule.problems().keySet()) {
-            String property =
+            Optional<?> sent =
                     switch (value) {
-                        case "entity" -> names.entity();
-                        case "time" -> names.eventTime();
-                        default -> names.location();
+                        case "entity" -> message.properties().first(names.entity());
+                        case "time" -> message.properties().first(names.eventTime());
+                        case "geofence" -> message.properties().first(names.geofence());
+                        case "expires" -> Optional.ofNullable(message.expirySeconds());
+                        default -> message.properties().first(names.location());
                     };
-            if (message.properties().first(property).isEmpty()) {
+            if (sent.isEmpty()) {
                 metrics.deviceValueMissing(value);
             }
         }

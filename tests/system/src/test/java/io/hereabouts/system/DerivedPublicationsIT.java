@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,7 @@ class DerivedPublicationsIT {
                 time: item.t
                 fields: {t: item.t}
               - {topic: 'air/{id}', to: 'readings/{id}', entity: 'air/{id}', fields: {pm10: double(text)}}
+              - {topic: 'readings/ice', entity: air/ice, geofence: '{/area}', expires: /end}
               - {topic: 'readings/large', entity: '{payload.id}'}
               - {topic: 'bikes/#', to: 'readings/again', entity: air/again}
             """;
@@ -139,6 +141,24 @@ class DerivedPublicationsIT {
         awaitPayloads(originals, buffer);
         assertThat(propertyValues(originals.received().element(), "entity")).isEmpty();
         assertThat(skipped()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldGiveTheGeofenceAndTheExpiryOfARuleWithoutToToTheMessageItself() {
+        MqttTestClient inside = subscriber("readings/ice");
+        inside.publish("hereabouts/location", QOS_1, "POINT (13.4 52.5)");
+        String warning = "{\"area\":\"CIRCLE (%s 52.5, 100)\",\"end\":\"%s\"}";
+        String current = warning.formatted(13.4, Instant.now().plusSeconds(3_600));
+        MqttTestClient device = client();
+
+        device.publish(
+                "readings/ice", QOS_1, warning.formatted(13.5, Instant.now().plusSeconds(3_600)));
+        device.publish("readings/ice", QOS_1, warning.formatted(13.4, Instant.EPOCH));
+        device.publish("readings/ice", QOS_1, current);
+
+        awaitPayloads(inside, current);
+        assertThat(inside.received().element().getMessageExpiryInterval().orElseThrow())
+                .isBetween(3_000L, 3_600L);
     }
 
     @Test

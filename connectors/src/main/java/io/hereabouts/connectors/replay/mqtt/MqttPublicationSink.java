@@ -215,11 +215,18 @@ public final class MqttPublicationSink implements PublicationSink {
         if (at != null) {
             properties = properties.add(names.location(), new Location(at.getLon(), at.getLat()).toString());
         }
+        if (publication.getGeofence() != null) {
+            properties = properties.add(names.geofence(), publication.getGeofence());
+        }
         var publish = Mqtt5Publish.builder()
                 .topic(publication.getTopic())
                 .qos(MqttQos.AT_LEAST_ONCE)
+                .retain(publication.getRetain())
                 .payload(publication.getPayload())
                 .userProperties(properties.build());
+        if (publication.getMessageExpiryInterval() != null) {
+            publish = publish.messageExpiryInterval(publication.getMessageExpiryInterval());
+        }
         if (publication.getContentType() != null) {
             publish = publish.contentType(publication.getContentType());
         }

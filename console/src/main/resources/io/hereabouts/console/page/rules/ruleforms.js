@@ -493,8 +493,10 @@ export const FORMS = {
                 when: (values) => Boolean(values.entity || values['location.lat']),
             },
             { name: 'time', label: 'Time of the measurement', example: '/time', isRare: true },
-            { name: 'time-format', label: 'Format of that time', isRare: true },
+            { name: 'expires', label: 'Time at which the message ends', example: '/until', isRare: true },
+            { name: 'time-format', label: 'Format of these times', isRare: true },
             { name: 'time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
+            { name: 'geofence', label: 'Area of the receivers', example: 'AROUND (500)', isRare: true },
             { name: 'location.accuracy', label: 'Accuracy in meters', example: '/acc', isRare: true },
             {
                 name: 'location.when',

@@ -38,10 +38,19 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
      * The reason why an item was left out.
      *
      * @param index the position of the item, from 0; null if the problem concerns the whole input
-     * @param key {@code payload}, {@code each}, {@code to} or {@code entity}
+     * @param key {@code payload}, {@code each}, {@code to}, {@code entity}, {@code geofence} or {@code expires}
      * @param items how many items were left out for this reason, which are consecutive; 1 for the whole input
      */
     public record Problem(@Nullable Integer index, String key, String reason, int items) {}
+
+    /** Leaves out the publications that have ended at this time, in milliseconds since 1970. That is no problem. */
+    Derivation withoutEnded(long now) {
+        return new Derivation(
+                publications.stream()
+                        .filter(one -> one.metadata().expires().orElse(Long.MAX_VALUE) > now)
+                        .toList(),
+                problems);
+    }
 
     /**
      * Describes the first publications and problems for people.

@@ -5,11 +5,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.Utf16;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.text.Template;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.expression.DeviceExpression;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,9 +34,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that publish rules, replays and sources share. {@code entity}, {@code location} and {@code time} read the
- * {@link Metadata} of an input. {@code format}, {@code each}, {@code fields} and {@code to} decode the input, split it,
- * and make new publications of it. The work and the result for one input are bounded. Immutable and thread-safe.
+ * The keys that publish rules, replays and sources share. {@code entity}, {@code location}, {@code time},
+ * {@code geofence} and {@code expires} read the {@link Metadata} of an input. {@code format}, {@code each},
+ * {@code fields} and {@code to} decode the input, split it, and make new publications of it. The work and the result
+ * for one input are bounded. Immutable and thread-safe.
  */
 public final class Mapping {
 
@@ -44,6 +50,9 @@ public final class Mapping {
     /** The limit on the payload of one derived publication, which must fit into a Kafka record. */
     static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
+    private static final String NO_ENTITY =
+            "cannot name an entity, expected WKT, GeoJSON, CIRCLE, ENVELOPE or AROUND (meters)";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final PayloadFormat format;
@@ -53,6 +62,8 @@ public final class Mapping {
     private final boolean isEntityOfTopic;
     private final @Nullable LocationRule location;
     private final @Nullable TimeRule time;
+    private final Scope.@Nullable Text geofence;
+    private final @Nullable TimeRule expires;
     private final @Nullable Map<String, RuleValue> fields;
     private final Set<String> payloadKeys;
 
@@ -75,6 +86,9 @@ public final class Mapping {
         Optional<StrictObject> section = written.object("location");
         this.time = readTime(written, section, scope).orElse(null);
         this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
+        this.geofence = written.parsed("geofence", text -> geofenceTemplate(text, scope))
+                .orElse(null);
+        this.expires = TimeRule.read(written, "expires", scope).orElse(null);
         if (written.has("time")) {
             scope.declare("event_time");
         }
@@ -105,11 +119,37 @@ public final class Mapping {
 
     /** Reads the keys for the time, which stored rules may also have inside {@code location}. */
     private static Optional<TimeRule> readTime(StrictObject written, Optional<StrictObject> location, Scope scope) {
-        Optional<TimeRule> inLocation = location.flatMap(keys -> TimeRule.read(keys, scope));
+        location.filter(TimeRule::hasOptions).ifPresent(keys -> keys.require("time"));
+        if (TimeRule.hasOptions(written) && !written.has("expires")) {
+            written.require("time");
+        }
+        Optional<TimeRule> inLocation = location.flatMap(keys -> TimeRule.read(keys, "time", scope));
         if (inLocation.isPresent() && written.has("time")) {
             written.problem("time", "is also in 'location', expected only one of the two");
         }
-        return TimeRule.read(written, scope).or(() -> inLocation);
+        return TimeRule.read(written, "time", scope).or(() -> inLocation);
+    }
+
+    /** Parses the template. A geofence with placeholders can only be validated when it is published. */
+    private static Scope.Text geofenceTemplate(String text, Scope scope) {
+        if (text.strip().toUpperCase(Locale.ROOT).startsWith("ENTITY")) {
+            throw new IllegalArgumentException(NO_ENTITY);
+        }
+        boolean isConstant = Template.parse(text).variables().isEmpty();
+        return scope.template(text, isConstant ? Mapping::parseGeofence : sample -> {});
+    }
+
+    /**
+     * Parses the {@code geofence} of a {@link Metadata}.
+     *
+     * @throws IllegalArgumentException if the text is invalid, or names an entity
+     */
+    public static Geofence parseGeofence(String text) {
+        Geofence parsed = GeofenceCodec.readSent(text);
+        if (parsed instanceof Geofence.OfEntity || parsed instanceof Geofence.AroundEntity) {
+            throw new IllegalArgumentException(NO_ENTITY);
+        }
+        return parsed;
     }
 
     private static Map<String, RuleValue> readFields(StrictObject written, Scope scope) {
@@ -172,7 +212,20 @@ public final class Mapping {
         } catch (MissingValueException e) {
             missing.put("time", e.reason());
         }
-        return new Metadata(id, at == null ? null : at.dated(millis), millis, isRejected, isInvalid, missing);
+        String fence = null;
+        try {
+            fence = geofence == null ? null : geofenceText(geofence.of(evaluation));
+        } catch (MissingValueException | IllegalArgumentException e) {
+            missing.put("geofence", MissingValueException.shortened(e.getMessage()));
+        }
+        OptionalLong end = OptionalLong.empty();
+        try {
+            end = expires == null ? end : expires.end(evaluation);
+        } catch (MissingValueException e) {
+            missing.put("expires", e.reason());
+        }
+        return new Metadata(
+                id, at == null ? null : at.dated(millis), millis, fence, end, isRejected, isInvalid, missing);
     }
 
     /** Makes the publications of one input. A bad item does not affect the others. */
@@ -244,9 +297,13 @@ public final class Mapping {
             return 0;
         }
         Metadata metadata = metadata(evaluation);
-        if (metadata.missing().containsKey("entity")) {
-            problems.add(new Problem(index, "entity", metadata.missing().get("entity"), 1));
-            return 0;
+        // Without its geofence or its end, a publication would reach everybody, or be retained forever.
+        for (String key : List.of("entity", "geofence", "expires")) {
+            String reason = metadata.missing().get(key);
+            if (reason != null) {
+                problems.add(new Problem(index, key, reason, 1));
+                return 0;
+            }
         }
         evaluation.time = metadata.time();
         Map<String, String> missingFields = new LinkedHashMap<>(0);
@@ -263,7 +320,7 @@ public final class Mapping {
         }
         publications.add(
                 new Derived(index, topic, ByteBuffer.wrap(payload.bytes.toByteArray()), metadata, missingFields));
-        return topic.value().length() + payload.bytes.size() + evaluation.addedBytes;
+        return topic.value().length() + payload.bytes.size() + evaluation.addedBytes + metadata.geofenceLength();
     }
 
     private JsonNode payload(Evaluation evaluation, Map<String, String> missing) {
@@ -291,9 +348,8 @@ public final class Mapping {
         try {
             TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));
-            var metadata = new Metadata(id, null, OptionalLong.empty(), false, false, Map.of());
             return new Derivation(
-                    List.of(new Derived(null, topic, ByteBuffer.allocate(0), metadata, Map.of())), List.of());
+                    List.of(new Derived(null, topic, ByteBuffer.allocate(0), Metadata.of(id), Map.of())), List.of());
         } catch (MissingValueException | IllegalArgumentException e) {
             return new Derivation(List.of(), List.of());
         }
@@ -303,6 +359,16 @@ public final class Mapping {
         EntityId id = EntityId.of(text);
         requireDeliverable("the entity id", text);
         return id;
+    }
+
+    /** Returns the text as the value of a user property. */
+    private static String geofenceText(String text) {
+        if (text.length() > GeofenceCodec.MAX_BYTES) {
+            throw new IllegalArgumentException("has more than " + GeofenceCodec.MAX_BYTES + " bytes");
+        }
+        String line = DescriptorParser.onOneLine(text);
+        requireDeliverable("the geofence", line);
+        return line;
     }
 
     private static TopicName topicName(String text) {

@@ -8,27 +8,47 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entity, the location and the time that a mapping has read from a message, or from one of its items. A value is
- * absent if the mapping does not define it, or if it is listed in {@code missing}. Immutable.
+ * The values that a mapping has read from a message, or from one of its items. A value is absent if the mapping
+ * does not define it, or if it is listed in {@code missing}. Immutable.
  *
  * @param location the location, which also carries the time
  * @param time the event time, in milliseconds since 1970
+ * @param geofence the text of the message's geofence, which has not been parsed
+ * @param expires when the message ends, in milliseconds since 1970
  * @param hasRejectedPosition whether {@code when} is false, or the position is 0,0 or out of range; false if the
  *     message merely has no position
  * @param hasInvalidPosition whether the position is out of range, is not numeric, or has only one coordinate
  * @param missing for each value that could not be read, the reason. The keys are {@code entity}, {@code location},
- *     {@code accuracy} and {@code time}, in this order.
+ *     {@code accuracy}, {@code time}, {@code geofence} and {@code expires}, in this order.
  */
 public record Metadata(
         @Nullable EntityId entity,
         @Nullable ReportedLocation location,
         OptionalLong time,
+        @Nullable String geofence,
+        OptionalLong expires,
         boolean hasRejectedPosition,
         boolean hasInvalidPosition,
         Map<String, String> missing) {
 
     /** The metadata of a message that no rule describes. */
-    public static final Metadata NONE = new Metadata(null, null, OptionalLong.empty(), false, false, Map.of());
+    public static final Metadata NONE = of(null);
+
+    private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
+
+    static Metadata of(@Nullable EntityId entity) {
+        return new Metadata(entity, null, OptionalLong.empty(), null, OptionalLong.empty(), false, false, Map.of());
+    }
+
+    /**
+     * Returns the Message Expiry Interval in seconds, rounded up, of a message that is published now. Returns 0 if the
+     * message has ended, and null if it has no end. Both times are in milliseconds since 1970.
+     */
+    public static @Nullable Long expiryInterval(OptionalLong expires, long now) {
+        return expires.isEmpty()
+                ? null
+                : Math.min(MAX_EXPIRY_SECONDS, (Math.max(now, expires.getAsLong()) - now + 999) / 1_000);
+    }
 
     /**
      * Returns the entries of {@code missing} that are reported to users. A missing time is omitted if the location is
@@ -41,6 +61,10 @@ public record Metadata(
         Map<String, String> problems = new LinkedHashMap<>(missing);
         problems.remove("time");
         return problems;
+    }
+
+    public int geofenceLength() {
+        return geofence == null ? 0 : geofence.length();
     }
 
     /** Returns whether the mapping defines an entity id, even if the message lacks a value for that id. */

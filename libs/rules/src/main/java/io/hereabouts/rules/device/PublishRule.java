@@ -137,7 +137,7 @@ public final class PublishRule {
             return read;
         }
 
-        /** Returns the derived publications. The rule must be one that {@link #derives}. */
+        /** Returns the derived publications that have not ended. The rule must be one that {@link #derives}. */
         public Derivation derive() {
             return derive(0);
         }
@@ -148,12 +148,14 @@ public final class PublishRule {
          * @param addedBytes the bytes that the caller will add to each publication, which count toward the size limits
          */
         public Derivation derive(int addedBytes) {
-            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS);
+            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS)
+                    .withoutEnded(message.arrival());
         }
 
         /** Derives like {@link #derive()}, but reports the items after the first {@code maxItems} as left out. */
         public Derivation deriveFirst(int maxItems) {
-            return mapping.derive(message, levels, 0, Math.min(maxItems, Mapping.MAX_ITEMS));
+            return mapping.derive(message, levels, 0, Math.min(maxItems, Mapping.MAX_ITEMS))
+                    .withoutEnded(message.arrival());
         }
 
         /**

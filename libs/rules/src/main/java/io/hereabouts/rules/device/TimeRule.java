@@ -10,28 +10,48 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys {@code time}, {@code time-format} and {@code time-zone} of a mapping, which extract the event time from
- * a message. Immutable.
+ * The key {@code time} or {@code expires} of a mapping, which extracts a time from a message. Both keys use the same
+ * {@code time-format} and {@code time-zone}. Immutable.
  */
 record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
 
     /**
-     * Parses the three keys. Returns empty if {@code time} is absent or invalid.
+     * Parses the key with its format and zone. Returns empty if the key is absent or invalid.
      * Problems are recorded in {@code written}.
      */
-    static Optional<TimeRule> read(StrictObject written, Scope scope) {
+    static Optional<TimeRule> read(StrictObject written, String key, Scope scope) {
         TimeFormat format = written.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
         ZoneId zone = written.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
-        if (written.has("time-format") || written.has("time-zone")) {
-            written.require("time");
-        }
         if (written.has("time-zone") && !format.hasLocalTimes()) {
             written.problem("time-zone", format + " needs none");
         }
-        return written.parsed("time", scope::time).map(value -> new TimeRule(value, format, zone));
+        // The timestamp of a Kafka record has its own format, which can differ from that of the record's other times.
+        TimeFormat ofKey = written.is(key, "kafka.timestamp") ? TimeFormat.of("epoch-millis") : format;
+        return written.parsed(key, scope::time).map(value -> new TimeRule(value, ofKey, zone));
+    }
+
+    /** Returns whether the object has {@code time-format} or {@code time-zone}. */
+    static boolean hasOptions(StrictObject written) {
+        return written.has("time-format") || written.has("time-zone");
+    }
+
+    /**
+     * Returns the time at which a message ends, in milliseconds since 1970, or empty if the message has no such value.
+     * If daylight saving time makes a local time ambiguous, the later instant applies.
+     */
+    OptionalLong end(Evaluation evaluation) throws MissingValueException {
+        if (value.isEmpty(evaluation)) {
+            return OptionalLong.empty();
+        }
+        TemporalAccessor time = parse(value.text(evaluation).strip());
+        Instant end = time instanceof LocalDateTime local
+                ? local.atZone(zone).withLaterOffsetAtOverlap().toInstant()
+                : (Instant) time;
+        return OptionalLong.of(end.toEpochMilli());
     }
 
     /** Returns the time of a message about an entity, in milliseconds since 1970. */

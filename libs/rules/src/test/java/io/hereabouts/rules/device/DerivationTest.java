@@ -54,6 +54,34 @@ class DerivationTest {
     }
 
     @Test
+    void shouldLeaveOutEndedItemsWithoutAProblemAndUnreadableOnesWithOne() throws Exception {
+        Derivation derivation = derive(
+                "each: payload\nto: out\ngeofence: 'AROUND ({item.m})'\nexpires: item.end\ntime-zone: '+01:00'",
+                """
+                [{"m": 5, "end": "1970-01-01 01:01"}, {"m": 6, "end": "1970-01-01 01:00"}, {"m": 7, "end": null},
+                 {"m": 8, "end": "soon"}, {"end": "1970-01-01 01:01"}]""");
+
+        assertThat(derivation.publications())
+                .map(one -> one.metadata().geofence() + " "
+                        + Metadata.expiryInterval(one.metadata().expires(), 1))
+                .containsExactly("AROUND (5) 60", "AROUND (7) null");
+        assertThat(derivation.problems()).map(Problem::key).containsExactly("expires", "geofence");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ENTITY (zone/{id})|cannot name an entity",
+                "AROUND (bus/7, 5)|cannot name an entity",
+                "AROUND (far)|AROUND (meters)"
+            })
+    void shouldRefuseAGeofenceThatNoMessageCanHave(String geofence, String reason) {
+        assertThatThrownBy(() -> match("geofence: '" + geofence + "'", new byte[0]))
+                .hasMessageContaining(reason);
+    }
+
+    @Test
     void shouldPublishEachItemInTheOrderOfTimesAndLeaveOutOnlyTheBadOnes() throws Exception {
         Derivation derivation = derive(
                 BIKES,
