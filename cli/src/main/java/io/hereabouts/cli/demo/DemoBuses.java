@@ -61,6 +61,7 @@ final class DemoBuses {
     private final PhysicalEntity depot;
     private final Mqtt5AsyncClient publisher;
     private final Mqtt5AsyncClient subscriber;
+    private final DemoRoadworks roadworks;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Semaphore arrivals = new Semaphore(0);
     private long seconds;
@@ -71,6 +72,7 @@ final class DemoBuses {
         this.buses = busesOf(town);
         this.publisher = edge.identifier("buses").buildAsync();
         this.subscriber = edge.identifier(SUBSCRIBER).buildAsync();
+        this.roadworks = new DemoRoadworks(buses, edge, publisher);
     }
 
     static List<Bus> busesOf(Town town) {
@@ -109,10 +111,12 @@ final class DemoBuses {
                 .join();
         print.accept("subscribed " + SUBSCRIBER + ": buses on vehicles/# that enter or exit " + fence);
         publisher.connect().join();
+        roadworks.start(print);
         var unused = timer.scheduleAtFixedRate(this::drive, 0, 1, TimeUnit.SECONDS);
     }
 
     private void drive() {
+        roadworks.advanceTo(seconds);
         for (Bus bus : buses) {
             if (seconds >= bus.reports) {
                 continue;
@@ -129,7 +133,7 @@ final class DemoBuses {
                     .publishWith()
                     .topic("vehicles/" + bus.id)
                     .qos(MqttQos.AT_LEAST_ONCE)
-                    .payload(payload(bus.line, report).getBytes(StandardCharsets.UTF_8))
+                    .payload(payload(bus, report).getBytes(StandardCharsets.UTF_8))
                     .userProperties()
                     .add(NAMES.entity(), bus.id)
                     .add(NAMES.location(), at.toString())
@@ -142,14 +146,15 @@ final class DemoBuses {
         seconds++;
     }
 
-    private static String payload(BusLine line, BusLine.Report report) {
+    private String payload(Bus bus, BusLine.Report report) {
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("line", line.name())
+                .put("line", bus.line.name())
                 .put("speed", report.speed())
                 .put("next_stop", report.nextStop())
                 .put("doors", report.doorsOpen() ? "open" : "closed")
                 .put("passengers", report.passengers())
+                .put("near_roadworks", roadworks.isWarned(bus))
                 .toString();
     }
 
@@ -172,6 +177,7 @@ final class DemoBuses {
         boolean stopped = timer.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
         int expected = buses.stream().mapToInt(bus -> bus.expected.size()).sum();
         boolean arrived = stopped && arrivals.tryAcquire(expected, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        roadworks.stop();
         publisher.disconnect().exceptionally(e -> null).join();
         subscriber.disconnect().exceptionally(e -> null).join();
         return new Totals(

@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
             "Runs a demo town with buses, and prints the URL of its map.",
             "Starts the whole system in this process, with temporary data. The demo subscribes to the"
                     + " town's traffic detectors with three neighborhoods and a plain topic filter, and to the buses"
-                    + " that enter and leave the depot.",
+                    + " that enter and leave the depot. Each bus receives a retained message when it approaches"
+                    + " roadworks.",
             "At the end, the demo prints how many messages were expected and delivered. The exit code is"
                     + " 0 if all of them arrived."
         },
@@ -142,7 +143,7 @@ public final class DemoCommand implements Callable<Integer> {
                 print(console);
                 return new FieldDemo(directory.resolve("bus"), stack.mqttPort(), rate, this::print).run(limit, end);
             }
-            print("A town with buses and traffic detectors is running "
+            print("A town with buses, roadworks and traffic detectors is running "
                     + (duration == null ? "until Ctrl-C." : "for " + duration + "."));
             print("MQTT: 127.0.0.1:" + stack.mqttPort() + ", try: ./hereabouts sub -p " + stack.mqttPort()
                     + " -t 'vehicles/#' -v");

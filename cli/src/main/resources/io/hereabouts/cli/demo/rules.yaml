@@ -29,6 +29,8 @@ alarms:
     topic: '$hereabouts/aggregates/flow/#'
     raise: has(payload.speed) && payload.speed < 15
     clear: '!has(payload.speed) || payload.speed > 20'
+  # A bus sets this field when it has received the retained message of roadworks.
+  roadworks: {topic: 'vehicles/#', raise: payload.near_roadworks}
 silence:
   buses: {topic: 'vehicles/#', after: 15}
 history:

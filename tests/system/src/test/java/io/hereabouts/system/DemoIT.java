@@ -53,10 +53,12 @@ class DemoIT {
             assertThat(lines)
                     .map(line -> line.replaceAll(" +", " "))
                     .containsSubsequence("depot bus/1 enter depot", "depot bus/1 exit depot");
+            assertThat(lines).anyMatch(line -> line.matches("bus/1 +roadworks/1 +is near"));
             await().untilAsserted(() -> assertThat(events.payloads())
                     .anyMatch(event -> event.contains("Bus Depot"))
                     .anyMatch(event -> event.contains("stop/"))
                     .anyMatch(event -> event.contains("jam") && event.contains("road/"))
+                    .anyMatch(event -> event.contains("roadworks") && event.contains("bus/1"))
                     .noneMatch(event -> event.contains("detector/")));
         }
     }
