@@ -36,8 +36,8 @@ public final class RetainedCommand {
             List<RetainedInfo> all = new ArrayList<>();
             String next = Paging.Cursor.START.toString();
             while (next != null) {
-                RetainedInfo.Listing page =
-                        edges.retained(filter, new Paging(Paging.Cursor.parse(next), Paging.MAX_LIMIT));
+                RetainedInfo.Listing page = edges.retained(
+                        filter, /* entity= */ "", new Paging(Paging.Cursor.parse(next), Paging.MAX_LIMIT));
                 all.addAll(page.messages());
                 next = page.next();
             }
@@ -62,7 +62,7 @@ public final class RetainedCommand {
 
         @Override
         int ask(Edges edges, Findings findings) {
-            long cleared = edges.clearRetained(filter);
+            long cleared = edges.clearRetained(filter, /* entity= */ "");
             String line = "cleared " + Plural.of(cleared, "retained message", "retained messages");
             return findings.report(Map.of("cleared", cleared), List.of(line), true);
         }

@@ -47,6 +47,7 @@ public final class LiveApi {
             @Nullable String payload,
             @Nullable Integer qos,
             boolean retain,
+            @Nullable Long expiryInterval,
             @Nullable String entity,
             @Nullable String location,
             @Nullable String geofence) {}
@@ -110,13 +111,17 @@ public final class LiveApi {
             throw new HttpStatusException(
                     400, "qos: is " + qos + ", expected 1 or 2, because the edge cannot report a refusal at QoS 0");
         }
-        Mqtt5Publish publish = Mqtt5Publish.builder()
+        var builder = Mqtt5Publish.builder()
                 .topic(Request.parsed("topic", () -> MqttTopic.of(topic)))
                 .payload(Objects.requireNonNullElse(asked.payload(), "").getBytes(UTF_8))
                 .qos(qos(qos))
                 .retain(asked.retain())
-                .userProperties(properties(asked.entity(), asked.location(), asked.geofence()))
-                .build();
+                .userProperties(properties(asked.entity(), asked.location(), asked.geofence()));
+        Long seconds = asked.expiryInterval();
+        Mqtt5Publish publish = seconds == null
+                ? builder.build()
+                : Request.parsed("expiryInterval", () -> builder.messageExpiryInterval(seconds)
+                        .build());
         try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
             connection.connect(Mqtt5UserProperties.of());
             connection.publish(publish);

@@ -95,13 +95,14 @@ public final class OperationsApi implements AutoCloseable {
         });
         routes.add(GET, "/api/retained", ADMINISTER, request -> {
             String filter = request.query("filter");
-            return edges(request).retained(filter.isEmpty() ? "#" : filter, request.paging());
+            return edges(request).retained(filter.isEmpty() ? "#" : filter, request.query("entity"), request.paging());
         });
         routes.add(
                 DELETE,
                 "/api/retained",
                 ADMINISTER,
-                request -> Map.of("cleared", edges(request).clearRetained(request.query("filter"))));
+                request -> Map.of(
+                        "cleared", edges(request).clearRetained(request.query("filter"), request.query("entity"))));
         routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
         new DevicesApi(this::edges, Clock.systemUTC()).addTo(routes);
     }

@@ -163,23 +163,32 @@ public final class Edges {
         return new Pruning.Result(sessions, unreachable);
     }
 
-    /** Lists the retained messages that match a topic filter. Every edge has all of them, so one edge is asked. */
-    public RetainedInfo.Listing retained(String filter, Paging paging) {
-        return askAny("GET", "/retained", paged(Map.of("filter", filter), paging.after(), paging.limit()))
+    /**
+     * Lists the retained messages that match a topic filter. Every edge has all of them, so one edge is asked.
+     *
+     * @param entity selects the messages about one entity; empty for all messages
+     */
+    public RetainedInfo.Listing retained(String filter, String entity, Paging paging) {
+        return askAny("GET", "/retained", paged(selection(filter, entity), paging.after(), paging.limit()))
                 .as(new TypeReference<>() {});
     }
 
-    /** Clears the retained messages that match a topic filter, in batches, and returns their number. */
-    public long clearRetained(String filter) {
+    /** Clears the messages that {@link #retained} lists, in batches, and returns their number. */
+    public long clearRetained(String filter, String entity) {
+        Map<String, String> query = selection(filter, entity);
         long cleared = 0;
         String next = "";
         while (next != null) {
-            RetainedInfo.Cleared batch = askAny("DELETE", "/retained", Map.of("filter", filter, "after", next))
-                    .as(new TypeReference<>() {});
+            query.put("after", next);
+            RetainedInfo.Cleared batch = askAny("DELETE", "/retained", query).as(new TypeReference<>() {});
             cleared += batch.messages();
             next = batch.next();
         }
         return cleared;
+    }
+
+    private static Map<String, String> selection(String filter, String entity) {
+        return new HashMap<>(entity.isEmpty() ? Map.of("filter", filter) : Map.of("filter", filter, "entity", entity));
     }
 
     /** Returns the answer of the first edge that carries the request out or refuses it. */

@@ -9,11 +9,18 @@ import org.jspecify.annotations.Nullable;
  * @param entity null for a message without an entity
  * @param publisher the client id
  * @param at when an edge received the message, in ISO 8601
+ * @param expires when the message expires, in ISO 8601; null if it does not, or if it was written directly to Kafka
  * @param bytes the size of the whole payload
  * @param preview the first {@value #PREVIEW_BYTES} bytes of the payload, decoded as UTF-8
  */
 public record RetainedInfo(
-        String topic, @Nullable String entity, String publisher, String at, int bytes, String preview) {
+        String topic,
+        @Nullable String entity,
+        String publisher,
+        String at,
+        @Nullable String expires,
+        int bytes,
+        String preview) {
 
     public static final int PREVIEW_BYTES = 100;
 

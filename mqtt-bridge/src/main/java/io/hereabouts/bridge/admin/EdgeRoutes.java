@@ -120,8 +120,9 @@ public final class EdgeRoutes {
         endpoint.serve(
                 "GET", "/subscriptions", List.of("edge", "client", "limit", "after"), route(this::subscriptions));
         endpoint.serve("GET", "/devices/unrecognized", List.of("edge"), route((caller, query) -> unrecognized(caller)));
-        endpoint.serve("GET", "/retained", List.of("edge", "filter", "limit", "after"), route(retained::list));
-        endpoint.serve("DELETE", "/retained", List.of("edge", "filter", "after"), route(retained::clear));
+        endpoint.serve(
+                "GET", "/retained", List.of("edge", "filter", "entity", "limit", "after"), route(retained::list));
+        endpoint.serve("DELETE", "/retained", List.of("edge", "filter", "entity", "after"), route(retained::clear));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(
                 "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));

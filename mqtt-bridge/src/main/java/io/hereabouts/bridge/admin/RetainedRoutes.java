@@ -23,10 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the HTTP requests that list and clear the retained messages of a topic filter. Thread-safe. */
+/** Answers the HTTP requests that list and clear the retained messages of a topic filter or an entity. Thread-safe. */
 public final class RetainedRoutes {
 
     private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
@@ -43,7 +44,7 @@ public final class RetainedRoutes {
 
     RetainedInfo.Listing list(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
-        var page = page(filter(query), Paging.parse(query), key -> describe(key).stream()
+        var page = page(filter(query), entity(query), Paging.parse(query), key -> describe(key).stream()
                 .toList());
         return new RetainedInfo.Listing(
                 page.items().stream().flatMap(List::stream).toList(), page.next());
@@ -60,20 +61,23 @@ public final class RetainedRoutes {
         }
         // The index of a cursor counts earlier messages, which the previous request has cleared.
         var after = new Paging.Cursor(Paging.parse(query).after().key(), 0);
-        Paging.Page<RetainedKey> page = page(filter, new Paging(after, Paging.MAX_LIMIT), key -> key);
+        Paging.Page<RetainedKey> page = page(filter, entity(query), new Paging(after, Paging.MAX_LIMIT), key -> key);
         AUDIT.warn(
-                "clearing retained messages={} filter={} by user={}",
+                "clearing retained messages={} filter={} entity={} by user={}",
                 page.items().size(),
                 Audit.quoted(filter.value()),
+                Audit.quoted(entity(query)),
                 Audit.quoted(caller.user().orElse("")));
         Futures.await(publishing.clearing().clear(page.items(), clock.millis()), TIMEOUT, "clear retained messages");
         return new RetainedInfo.Cleared(page.items().size(), page.next());
     }
 
-    private <T> Paging.Page<T> page(TopicFilter filter, Paging paging, Function<RetainedKey, T> describe) {
+    private <T> Paging.Page<T> page(
+            TopicFilter filter, String entity, Paging paging, Function<RetainedKey, T> describe) {
         String firstTopic = paging.after().key().split("\0", -1)[0];
         var keys = publishing.retained().retainedKeys().tailSet(RetainedKey.before(firstTopic)).stream()
-                .filter(key -> filter.matches(key.topic()));
+                .filter(key -> filter.matches(key.topic())
+                        && (entity.isEmpty() || key.entity().equals(entity)));
         return paging.page(keys, key -> key.topic() + "\0" + key.entity(), describe, JSON);
     }
 
@@ -87,8 +91,23 @@ public final class RetainedRoutes {
                         key.entityId().map(EntityId::value).orElse(null),
                         message.getPublisher(),
                         Instant.ofEpochMilli(message.getEventTime()).toString(),
+                        expires(message),
                         message.getPayload().remaining(),
                         preview(message)));
+    }
+
+    /** The interval of a message that no edge has received counts from the Kafka timestamp, which is not known here. */
+    private static @Nullable String expires(Publication message) {
+        Long seconds = message.getMessageExpiryInterval();
+        return seconds == null || message.getEdge().isEmpty()
+                ? null
+                : Instant.ofEpochMilli(message.getEventTime())
+                        .plusSeconds(seconds)
+                        .toString();
+    }
+
+    private static String entity(Map<String, String> query) {
+        return query.getOrDefault("entity", "");
     }
 
     private static String preview(Publication message) {

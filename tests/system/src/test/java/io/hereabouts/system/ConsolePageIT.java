@@ -532,6 +532,37 @@ class ConsolePageIT {
         }
     }
 
+    @Test
+    void shouldKeepListAndClearTheStandingMessagesOfAPlace() {
+        mosquittoPub("-r", "-t", "warnings", "-m", "elsewhere", "-D", "publish", "user-property", "entity", "road/1");
+        mosquittoPub("-r", "-t", "notes", "-m", "market", "-D", "publish", "user-property", "entity", "zone/1");
+        openAs("admin", "Now");
+        browser.click(0, 0.005);
+        browser.sees("#inspector .history[aria-busy=false]");
+        browser.press("#inspector", "Send a message");
+        browser.type(".sender [name=topic]", "warnings");
+        browser.press(".sender select", "1 hour");
+        browser.type(".sender [name=payload]", "ice", Keys.ENTER);
+        browser.sees(".standing", "market", "ice", "warnings, until");
+        assertThat(browser.text(".standing")).doesNotContain("elsewhere");
+        try (MqttTestClient later = subscriberAt("later", "POINT (0 0)")) {
+            await().atMost(TIMEOUT).until(() -> later.payloads().contains("ice"));
+            assertThat(later.received())
+                    .filteredOn(message -> MqttPackets.payload(message).equals("ice"))
+                    .allSatisfy(ice -> assertThat(ice.getMessageExpiryInterval().orElseThrow())
+                            .isBetween(3_000L, 3_600L));
+        }
+
+        browser.press(".standing .row:last-child", "Clear");
+
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(browser.text(".standing")).contains("market").doesNotContain("ice");
+            assertThat(browser.evaluate("fetch('api/retained').then(r => r.text())"))
+                    .contains("market", "elsewhere")
+                    .doesNotContain("\"ice\"");
+        });
+    }
+
     private MqttTestClient subscriberAt(String id, String location) {
         MqttTestClient client = MqttTestClient.builder(port, id)
                 .credentials("admin", "secret")

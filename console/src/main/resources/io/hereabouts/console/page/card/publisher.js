@@ -4,6 +4,7 @@
 import { post } from '../common/api.js';
 import { h, valuesOf } from '../common/dom.js';
 import { liveClient } from '../live/live.js';
+import { standingMessages } from './standing.js';
 import { state } from '../common/state.js';
 import { answerIn, exampleTopic, whyNot } from '../operations/why.js';
 
@@ -11,6 +12,16 @@ import { answerIn, exampleTopic, whyNot } from '../operations/why.js';
 /** @import { EventOf } from '#elements' */
 
 const draft = { topic: '', payload: '{"value": 1}' };
+
+/** The choices for how long a message to an area is retained, in seconds. */
+const KEPT_FOR = {
+    'Do not keep': 0,
+    '15 minutes': 900,
+    '1 hour': 3600,
+    '6 hours': 21600,
+    '1 day': 86400,
+    '1 week': 604800,
+};
 
 /** @param {number[]} at */
 const point = (at) => `POINT (${at.join(' ')})`;
@@ -33,7 +44,7 @@ const explain = (publication) => whyNot(liveClient, publication);
 
 /** @param {RequestBody<'publish'>} publication */
 async function publish(publication) {
-    await post('publish', { ...publication, qos: 1, retain: false });
+    await post('publish', { qos: 1, retain: false, ...publication });
     return h('p', h('span.badge.good', 'Published'));
 }
 
@@ -46,20 +57,30 @@ const field = (label, name, value) =>
     h('label', label, h('input.code', { name, defaultValue: value, required: name === 'topic' }));
 
 /**
- * Returns the collapsed form that sends a message to the clients whose location is in an area of the world model.
+ * Returns the collapsed form that sends a message to the clients whose location is in an area of the world model,
+ * after the list of the messages that are kept there.
  *
  * @param {string} id
  */
 export function sender(id) {
+    const standing = standingMessages(id);
     const outcome = h('div.list', { role: 'status' });
     const show = answerIn(outcome);
     /** @param {EventOf<HTMLFormElement, 'submit'>} event */
     const onsubmit = (event) => {
         event.preventDefault();
-        const { topic, payload } = valuesOf(event.currentTarget);
-        show(publish({ topic, payload, geofence: `ENTITY (${id})` }));
+        const { topic, payload, keep } = valuesOf(event.currentTarget);
+        const expiryInterval = Number(keep);
+        // A topic name has one retained message for each entity, so the entity lets each place keep its own.
+        const kept = expiryInterval > 0 && { retain: true, expiryInterval, entity: id };
+        const published = publish({ topic, payload, geofence: `ENTITY (${id})`, ...kept });
+        show(
+            published.finally(
+                () => kept && standing.reload((one) => one.topic === topic && payload.startsWith(one.preview)),
+            ),
+        );
     };
-    return h(
+    const form = h(
         'details.sender',
         h('summary', 'Send a message'),
         h(
@@ -68,10 +89,20 @@ export function sender(id) {
             h('p.hint', 'The subscribers of the topic name receive the message if their location is in this area.'),
             field('Topic name', 'topic', ''),
             field('Payload', 'payload', ''),
+            h(
+                'label',
+                'Keep it for those who arrive later',
+                h(
+                    'select',
+                    { name: 'keep' },
+                    Object.entries(KEPT_FOR).map(([text, value]) => h('option', { value: `${value}` }, text)),
+                ),
+            ),
             h('div.row', h('button.primary', 'Send')),
             outcome,
         ),
     );
+    return [standing.element, form];
 }
 
 /**
