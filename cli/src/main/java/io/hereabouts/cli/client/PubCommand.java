@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         footer = {
             "hereabouts pub -t traffic/now --entity detector/62 -m '{\"speed\": 57}'",
             "hereabouts pub -t buses/7 --entity bus/7 --location 'POINT (13.4 52.5)' -n",
-            "hereabouts pub -t ice -r --expiry 2h --geofence 'CIRCLE (13.4 52.5, 900)' -m ice"
+            "hereabouts pub -t ice -r --expiry 2h --geofence 'ENTITY (zone/1)' -m ice"
         })
 public final class PubCommand implements Callable<Integer> {
 
