@@ -355,16 +355,7 @@ class CommandsIT {
     @Order(44)
     void shouldPublishARetainedMessageWithAPlaceAndAnExpiry() throws Exception {
         String[] pub = {
-            "pub",
-            "-p",
-            String.valueOf(stack.mqttPort()),
-            "-r",
-            "-q",
-            "1",
-            "-t",
-            "warnings/ice",
-            "--entity",
-            "hazard/17"
+            "pub", "-p", String.valueOf(stack.mqttPort()), "-r", "-q", "1", "-t", "a/ice", "--entity", "hazard/17"
         };
         assertThat(CommandResult.of(
                                 pub,
@@ -381,7 +372,7 @@ class CommandsIT {
 
         try (MqttTestClient car = MqttTestClient.connected(stack.mqttPort(), "driver")) {
             car.publish("hereabouts/location", MqttQos.AT_LEAST_ONCE, "POINT (13.4 52.5)");
-            car.subscribe("warnings/#", MqttQos.AT_LEAST_ONCE);
+            car.subscribe("a/ice", MqttQos.AT_LEAST_ONCE);
             await().until(() -> car.payloads().contains("ice"));
             assertThat(car.received().element().getMessageExpiryInterval().orElseThrow())
                     .isBetween(7_000L, 7_200L);
