@@ -223,7 +223,7 @@ public final class Publishing {
 
     /** Returns the estimated memory that a retained message takes in the spatial indexes, in bytes. */
     public static int indexBytes(boolean hasLocation, boolean hasGeofence) {
-        return (hasLocation ? 250 : 0) + (hasGeofence ? 1_000 : 0);
+        return (hasLocation ? 250 : 0) + (hasGeofence ? 1_300 : 0);
     }
 
     /** Reserves retained memory while a write is in flight, so that a burst cannot exceed the user's share. */
