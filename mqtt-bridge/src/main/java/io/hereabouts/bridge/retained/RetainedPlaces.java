@@ -76,7 +76,7 @@ public final class RetainedPlaces {
      * @throws TooComplexException if the search exceeds the limit
      */
     Collection<RetainedMessage> locatedIn(Area area, int limit) {
-        lock.readLock().lock();
+        lockForReading();
         try {
             return byLocation.candidates(area, limit).orElseThrow(RetainedPlaces::tooMany);
         } finally {
@@ -87,7 +87,7 @@ public final class RetainedPlaces {
     /** Returns the messages whose geofence may cover the location. The limit applies as in {@link #locatedIn}. */
     Collection<RetainedMessage> addressedTo(Location location, int limit) {
         List<RetainedMessage> found = new ArrayList<>();
-        lock.readLock().lock();
+        lockForReading();
         try {
             byGeofence.forEachCandidate(location, message -> {
                 if (found.size() == limit) {
@@ -98,6 +98,13 @@ public final class RetainedPlaces {
             return found;
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /** Overtakes a waiting writer, because that writer can be waiting for a long search on another thread. */
+    private void lockForReading() {
+        if (!lock.readLock().tryLock()) {
+            lock.readLock().lock();
         }
     }
 
