@@ -295,8 +295,9 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         Deque<Origin> origins = Objects.requireNonNull(waiting.remove(client));
         List<Move> moves = movesOf(client, origins);
         BiPredicate<Subscription, RetainedMessage> isMissing = missingSince(client, origins);
+        int messagesPerMove = MAX_LOOP_MESSAGES / Math.max(1, moves.size());
         Optional<CompletableFuture<Void>> sentAtOnce =
-                tryFind(moves, MAX_LOOP_MESSAGES, MAX_LOOP_STEPS).map(found -> send(found, isMissing));
+                tryFind(moves, messagesPerMove, MAX_LOOP_STEPS).map(found -> send(found, isMissing));
         quota.stop();
         CompletableFuture<Void> sent = sentAtOnce.orElseGet(() -> findAndSend(client, moves, quota, isMissing));
         if (!sent.isDone()) {
@@ -317,9 +318,26 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
                             if (found.isEmpty() && subscriptions.isSubscriber(client)) {
                                 clients.abort(client, TOO_COSTLY);
                             }
-                            return send(found.orElse(Map.of()), isMissing);
+                            return sendInTurn(found.orElse(Map.of()), quota, isMissing);
                         },
                         loop);
+    }
+
+    /** Serves each subscription in a task of its own, so that other clients are served in between. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
+    private CompletableFuture<Void> sendInTurn(
+            Map<Subscription, List<RetainedMessage>> found,
+            CpuQuotas.Quota quota,
+            BiPredicate<Subscription, RetainedMessage> isMissing) {
+        List<CompletableFuture<Void>> sent = new ArrayList<>();
+        CompletableFuture<?> turn = completedFuture(null);
+        for (var each : found.entrySet()) {
+            Map<Subscription, List<RetainedMessage>> one = Map.ofEntries(each);
+            var begun = turn.thenApplyAsync(previous -> quota.charge(() -> send(one, isMissing)), loop);
+            sent.add(begun.thenCompose(sending -> sending));
+            turn = begun;
+        }
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
     }
 
     private CpuQuotas.Quota quotaOf(String client) {

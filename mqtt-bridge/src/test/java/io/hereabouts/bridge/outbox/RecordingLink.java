@@ -65,7 +65,7 @@ public final class RecordingLink implements Link {
     }
 
     /** Completes all pending writes to the simulated socket. */
-    void write() {
+    public void write() {
         while (!unwritten.isEmpty()) {
             unwritten.remove().run();
         }
