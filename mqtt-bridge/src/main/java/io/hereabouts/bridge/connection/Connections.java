@@ -347,7 +347,7 @@ public final class Connections implements AutoCloseable {
                 subscriptions.lastLocation(client.id()),
                 config.edgeSettings().locationMaxAge(),
                 to -> subscriptions.move(client.id(), client.connection(), to),
-                subscriptions::wantsEveryMove,
+                () -> subscriptions.wantsEveryMove(client.id()),
                 entities.orElse(null),
                 loop);
         var unused = closed.thenRun(location::close);

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionService {
 
+    private static final int MAX_SUBSCRIPTIONS_FOR_EVERY_MOVE = 20;
+
     /**
      * The maximum number of a client's topic filters that can match status messages. The limit is needed because each
      * status message is compared with each of these filters.
@@ -171,9 +173,13 @@ public final class SubscriptionService {
         return active;
     }
 
-    /** Returns false if only the last of several quick moves of a client has to be passed to {@link #move}. */
-    public boolean wantsEveryMove() {
-        return retained.moves().wantsEveryMove();
+    /**
+     * Returns false if only the last of several quick moves of a client has to be passed to {@link #move}. That is
+     * also so for a client with many subscriptions, whose moves would keep the edge loop from other clients.
+     * Thread-safe.
+     */
+    public boolean wantsEveryMove(String client) {
+        return retained.moves().wantsEveryMove() && table.countOf(client) <= MAX_SUBSCRIPTIONS_FOR_EVERY_MOVE;
     }
 
     private void storeLocations() {

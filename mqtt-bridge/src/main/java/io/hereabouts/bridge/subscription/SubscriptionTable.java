@@ -412,9 +412,10 @@ public final class SubscriptionTable {
         return toStatuses.getOrDefault(client, Set.of());
     }
 
+    /** Returns the number of the client's subscriptions. On another thread, the result can be out of date. */
     public int countOf(String client) {
         SubscriptionsByKey ofClient = byClient.get(client);
-        return ofClient == null ? 0 : ofClient.values().size();
+        return ofClient == null ? 0 : ofClient.size();
     }
 
     /** Returns whether the client has any subscription. Unlike the other methods, this method is thread-safe. */

@@ -52,6 +52,12 @@ final class SubscriptionsByKey {
         return removed;
     }
 
+    /** May be called on any thread. */
+    int size() {
+        Map<Subscription.Key, Subscription> all = several;
+        return all != null ? all.size() : (only == null ? 0 : 1);
+    }
+
     /** Returns the subscriptions. The result is valid until the next change. */
     Collection<Subscription> values() {
         if (several != null) {
