@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             PublishBenchmark.class,
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
+            RetainedBenchmark.class,
             TrackerBenchmark.class,
             RecordingBenchmark.class,
             ListsBenchmark.class,

@@ -24,6 +24,7 @@ final class LoadPacketWriter {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long RETRY_NANOS = 100_000;
 
+    private final int retainFlag;
     private ByteBuffer buffer;
     private @Nullable SocketChannel channel;
 
@@ -33,6 +34,12 @@ final class LoadPacketWriter {
      * @param bytes the size of the buffer, which grows only if a single packet is larger
      */
     LoadPacketWriter(int bytes) {
+        this(bytes, /* retains= */ false);
+    }
+
+    /** @param retains whether each PUBLISH has the RETAIN flag */
+    LoadPacketWriter(int bytes, boolean retains) {
+        this.retainFlag = retains ? 1 : 0;
         this.buffer = ByteBuffer.allocate(bytes);
     }
 
@@ -111,9 +118,9 @@ final class LoadPacketWriter {
     void publish(SocketChannel to, int packetId, byte[] topic, byte[] properties, byte[] payload) throws IOException {
         int length = topic.length + properties.length + payload.length;
         if (packetId == 0) {
-            begin(to, 0x30, length).put(topic);
+            begin(to, 0x30 | retainFlag, length).put(topic);
         } else {
-            begin(to, 0x32, length + 2).put(topic).putShort((short) packetId);
+            begin(to, 0x32 | retainFlag, length + 2).put(topic).putShort((short) packetId);
         }
         buffer.put(properties).put(payload);
     }

@@ -85,6 +85,17 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldDeliverTheRetainedMessagesThatEachMoveFinds() throws Exception {
+        Result result = Benchmarks.run("e2e retained --messages 400 --seconds 1 --rounds 1");
+
+        assertThat(result.invariants())
+                .filteredOn(each -> each.of().endsWith(": deliveries"))
+                .hasSize(4)
+                .allMatch(each -> each.actual() > 0 && each.actual() == each.expected());
+        assertThat(result.figures()).extracting(Measurement::of).contains("move among 400 ÷ among 100");
+    }
+
+    @Test
     void shouldRecordEveryDeliveredMessage() throws Exception {
         Result result = Benchmarks.run("e2e history --vehicles 4" + TINY_LOAD);
 
