@@ -8,6 +8,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.outbox.Outboxes;
+import io.hereabouts.bridge.retained.LiveVersions;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
 import io.hereabouts.bridge.retained.RetainedMoves;
@@ -16,12 +17,12 @@ import io.hereabouts.bridge.retained.RetainedSenders;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.subscription.MoveListener;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.ParsedRow;
-import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -37,6 +38,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends retained messages to the new subscriptions of a field edge, and to its subscribers that move. The journal keeps
@@ -84,6 +87,7 @@ final class RetainedMessages implements RetainedSource {
     private final LocalRouter router;
     private final SubscriptionTable subscriptions;
     private final RetainedSenders senders;
+    private final LiveVersions versions;
     private final RetainedMoves moves;
     private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
     private final RetainedPlaces byPlace = new RetainedPlaces();
@@ -113,9 +117,10 @@ final class RetainedMessages implements RetainedSource {
                 loop,
                 loop.clock(),
                 MONOTONIC,
-                subscription -> CompletableFuture.completedFuture(matching(subscription)));
-        this.moves = RetainedMoves.start(
-                lifecycle, byPlace, subscriptions, subscribers.clients(), senders, live -> positionOf(live.ref()));
+                (subscription, among) -> CompletableFuture.completedFuture(matching(subscription, among)));
+        this.versions =
+                new LiveVersions(byPlace, subscribers.clients(), senders, live -> positionOf(live.ref()), MONOTONIC);
+        this.moves = RetainedMoves.start(lifecycle, byPlace, subscriptions, subscribers.clients(), senders, versions);
         journal.forEachRetained(row -> ParsedRow.of(row, names)
                 .ifPresent(parsed -> add(new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
@@ -184,8 +189,8 @@ final class RetainedMessages implements RetainedSource {
         return log.whenDispatched()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .thenApplyAsync(
-                        dispatched ->
-                                senders.create(served -> wanting.remove(served.key()) ? matching(served) : List.of()),
+                        dispatched -> senders.create(served ->
+                                wanting.remove(served.key()) ? matching(served, /* among= */ null) : List.of()),
                         loop);
     }
 
@@ -194,15 +199,22 @@ final class RetainedMessages implements RetainedSource {
         senders.restore(client);
     }
 
+    LiveVersions versions() {
+        return versions;
+    }
+
     @Override
-    public RetainedMoves moves() {
+    public MoveListener moves() {
         return moves;
     }
 
-    private List<Retained> matching(Subscription subscription) {
+    private List<Retained> matching(Subscription subscription, @Nullable List<RetainedKey> among) {
         long now = loop.now();
-        return byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
-                .filter(each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.relayed))
+        Stream<Retained> found = among == null
+                ? byKey.matching(subscription.topicFilter(), Integer.MAX_VALUE).stream()
+                : among.stream().flatMap(key -> Stream.ofNullable(byKey.get(key)));
+        return found.filter(
+                        each -> each.ref().expiresAt() > now && router.isIn(subscription.neighborhood(), each.relayed))
                 .sorted(Comparator.comparingLong(each -> each.ref().offset()))
                 .toList();
     }

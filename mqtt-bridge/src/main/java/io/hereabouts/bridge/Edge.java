@@ -159,7 +159,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 retained.sink(),
                 security::isKnown);
         var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
-        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.moves()));
+        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.versions()));
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));

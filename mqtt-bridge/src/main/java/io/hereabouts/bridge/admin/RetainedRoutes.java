@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.bridge.delivery.Expiry;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.runtime.Futures;
@@ -98,11 +99,9 @@ public final class RetainedRoutes {
 
     /** The interval of a message that no edge has received counts from the Kafka timestamp, which is not known here. */
     private static @Nullable String expires(Publication message) {
-        Long seconds = message.getMessageExpiryInterval();
-        return seconds == null || message.getEdge().isEmpty()
+        return message.getMessageExpiryInterval() == null || message.getEdge().isEmpty()
                 ? null
-                : Instant.ofEpochMilli(message.getEventTime())
-                        .plusSeconds(seconds)
+                : Instant.ofEpochMilli(Expiry.of(message, message.getEventTime()))
                         .toString();
     }
 

@@ -40,7 +40,7 @@ final class ConnectionLocation {
     private static final long ONE_FIX_MILLIS = 2_000;
 
     /** The number of updates that can wait for the edge loop. A further update replaces the last of them. */
-    private static final int MAX_UNAPPLIED = 1_000;
+    private static final int MAX_UNAPPLIED = 256;
 
     /** @param location null to clear the location */
     private record Update(@Nullable LastLocation location, CompletableFuture<Void> applied) {}

@@ -161,11 +161,25 @@ final class PublicationReader {
     /**
      * Adds the geofence and the expiry of a rule to a message that lacks them, so that the later steps check them like
      * the client's own. A message that clears a retained message gets neither.
+     *
+     * @throws RefusedException if the rule cannot read one of them, because the message would reach everybody, or stay
+     *     forever
      */
-    private ApplicationMessage withGeofenceAndExpiry(ApplicationMessage message, Metadata ofRule) {
+    private ApplicationMessage withGeofenceAndExpiry(ApplicationMessage message, Metadata ofRule)
+            throws RefusedException {
+        if (message.retain() && !message.payload().hasRemaining()) {
+            return message;
+        }
+        String noGeofence = ofRule.missing().get("geofence");
+        if (noGeofence != null && message.properties().first(names.geofence()).isEmpty()) {
+            throw new RefusedException(Reason.GEOFENCE, "the publish rule finds no geofence: " + noGeofence);
+        }
+        String noEnd = ofRule.missing().get("expires");
+        if (noEnd != null && message.expirySeconds() == null) {
+            throw new RefusedException(Reason.EVENT_TIME, "the publish rule cannot read 'expires': " + noEnd);
+        }
         String geofence = ofRule.geofence();
-        if ((geofence == null && ofRule.expires().isEmpty())
-                || (message.retain() && !message.payload().hasRemaining())) {
+        if (geofence == null && ofRule.expires().isEmpty()) {
             return message;
         }
         List<UserProperty> properties = new ArrayList<>(message.properties().all());

@@ -17,7 +17,7 @@ public final class Expiry {
      * @param appendedAt when Kafka appended the record, in milliseconds since 1970
      * @return milliseconds since 1970, or {@link Long#MAX_VALUE} for never
      */
-    static long of(Publication publication, long appendedAt) {
+    public static long of(Publication publication, long appendedAt) {
         Long seconds = publication.getMessageExpiryInterval();
         if (seconds == null) {
             return Long.MAX_VALUE;

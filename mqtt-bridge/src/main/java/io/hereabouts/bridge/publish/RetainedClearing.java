@@ -54,7 +54,7 @@ public final class RetainedClearing {
             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
 
     /**
-     * A write that adds a key or clears it. Its future tells it from a later write of the same key.
+     * A write that adds a key, clears it, or gives it a place. Its future tells it from a later write of the same key.
      *
      * @param place the place of the added message; null if the write clears the key
      */
@@ -96,7 +96,11 @@ public final class RetainedClearing {
     /** Records that a publication with RETAIN is being written. */
     void writing(RetainedKey key, Publication publication, CompletableFuture<Void> stored) {
         boolean clears = !publication.getPayload().hasRemaining();
-        if (clears || recent.containsKey(key) || !sink.retainedKeys().contains(key)) {
+        boolean hasPlace = publication.getLocation() != null || publication.getGeofence() != null;
+        if (clears
+                || hasPlace
+                || recent.containsKey(key)
+                || !sink.retainedKeys().contains(key)) {
             var change = new Change(clears ? null : placeOf(publication), stored);
             recent.put(key, change);
             var unused = stored.whenComplete((done, failure) -> {
@@ -136,7 +140,8 @@ public final class RetainedClearing {
                             at.getAccuracy(),
                             /* shown= */ false,
                             ReportedLocation.NOT_MEASURED));
-            if (cleared.isShown()) {
+            // With a geofence of its own, the empty message could show the location outside the cleared message's area.
+            if (cleared.isShown() && (cleared.geofence() == null || publication.getGeofence() == null)) {
                 placed.getUserProperties()
                         .add(new UserProperty(names.location(), new Location(at.getLon(), at.getLat()).toString()));
             }

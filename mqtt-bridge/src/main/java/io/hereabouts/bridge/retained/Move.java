@@ -34,6 +34,11 @@ record Move(Subscription subscription, List<Place> origins, Place destination) {
                 && subscription.constraint().detection() == null;
     }
 
+    /** Returns whether a move of the subscription can make a message with or without a geofence match. */
+    static boolean canSend(Subscription subscription, boolean messageHasGeofence) {
+        return (messageHasGeofence || isAround(subscription)) && concerns(subscription);
+    }
+
     /** Returns whether the subscription's geofence follows its client or an entity. */
     static boolean isAround(Subscription subscription) {
         Geofence geofence = subscription.constraint().geofence();

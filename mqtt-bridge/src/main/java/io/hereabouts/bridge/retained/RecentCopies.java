@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * Remembers for a minute which version of a retained message each subscription has been given, live or as a retained
  * message. Only the copies that depend on the subscriber's place are recorded, because only a move can cause these
- * again. If the memory is exhausted, the consequence is a duplicate. Confined to the edge loop.
+ * again. If a copy is forgotten too early, the subscriber can get a duplicate, or older versions followed by the newest
+ * one. Confined to the edge loop.
  */
 final class RecentCopies {
 
@@ -19,6 +20,9 @@ final class RecentCopies {
 
     private static final long MAX_BYTES = 16L << 20;
     private static final int ENTRY_BYTES = 200;
+
+    /** The number of copies that fit into the memory if their topic names and entity ids are short. */
+    private static final int CAPACITY = 50_000;
 
     private record Key(Subscription.Key subscription, RetainedKey message) {}
 
@@ -50,6 +54,11 @@ final class RecentCopies {
     /** Returns the number of copies recorded so far, by which a caller can recognize the copies that follow. */
     long count() {
         return count;
+    }
+
+    /** Returns whether the copies that have followed this {@link #count} may have been too many to remember. */
+    boolean mayHaveEvictedSince(long earlierCount) {
+        return count - earlierCount > CAPACITY;
     }
 
     void add(Subscription subscription, RetainedKey message, SourcePosition position) {

@@ -142,8 +142,8 @@ final class RetainedDeliveries {
 
     /** Returns the search for subscriptions that are already active, which passes its lookups to the reader. */
     static RetainedSenders.Search searchThrough(Consumer<RetainedLookup> reader) {
-        return subscription -> {
-            var request = new RetainedRequest(subscription, /* replaces= */ false);
+        return (subscription, among) -> {
+            var request = new RetainedRequest(subscription, /* replaces= */ false, among);
             var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
             reader.accept(lookup);
             return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));

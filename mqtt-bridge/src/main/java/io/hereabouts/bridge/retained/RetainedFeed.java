@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Searches the retained messages for new subscriptions, and tracks the <em>candidates</em>: retained messages that an
@@ -77,7 +78,7 @@ final class RetainedFeed {
 
     private final WaitingCandidates waiting = new WaitingCandidates();
 
-    /** The new messages that a moving subscriber may have missed; see {@link RetainedMoves#sendIfMissed}. */
+    /** The new messages that a moving subscriber may have missed; see {@link LiveVersions#sendIfMissed}. */
     private final WaitingCandidates waitingForMoves = new WaitingCandidates();
 
     /**
@@ -121,7 +122,7 @@ final class RetainedFeed {
     void search(RetainedLookup lookup, Predicate<Retained> routed, long now) {
         Map<RetainedRequest, List<Retained>> matches = new HashMap<>();
         if (lookup.resumes()) {
-            lookup.requests().forEach(request -> matches.put(request, matching(request.subscription)));
+            lookup.requests().forEach(request -> matches.put(request, matching(request)));
             lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()));
             return;
         }
@@ -134,7 +135,7 @@ final class RetainedFeed {
                 continue;
             }
             List<Retained> first = new ArrayList<>();
-            for (Retained retained : matching(request.subscription)) {
+            for (Retained retained : matching(request)) {
                 total++;
                 // A subscription that replaces another one must not skip live messages that are older than its retained
                 // messages. A recent retained message therefore waits for the routing watermark, so that no older live
@@ -164,7 +165,7 @@ final class RetainedFeed {
         for (var requests = deferred.values().iterator(); requests.hasNext() && waiting.pairs() < MAX_WAITING_PAIRS; ) {
             RetainedRequest request = requests.next();
             requests.remove();
-            for (Retained retained : matching(request.subscription)) {
+            for (Retained retained : matching(request)) {
                 waiting.add(retained, request);
             }
         }
@@ -315,11 +316,21 @@ final class RetainedFeed {
                 && retained.mayBeIn(subscription.constraint().geofence());
     }
 
+    /** Returns the unexpired messages that may match a request, in publishing order. */
+    private List<Retained> matching(RetainedRequest request) {
+        Stream<Retained> found = request.among == null
+                ? searchAll(request.subscription).stream()
+                : request.among.stream().flatMap(key -> Stream.ofNullable(table.get(key)));
+        return found.filter(
+                        retained -> retained.expiresAt() > wallClock.millis() && isFor(request.subscription, retained))
+                .sorted(BY_POSITION)
+                .toList();
+    }
+
     /**
-     * Returns the unexpired messages that may match a subscription, in publishing order. Searches by topic filter, or
-     * by the members of the neighborhood if there are fewer members than matching topic names.
+     * Searches by topic filter, or by the members of the neighborhood if they are fewer than the matching topic names.
      */
-    private List<Retained> matching(Subscription subscription) {
+    private Collection<Retained> searchAll(Subscription subscription) {
         NeighborhoodId neighborhood = subscription.neighborhood();
         int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
         Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
@@ -330,9 +341,6 @@ final class RetainedFeed {
                 found.addAll(table.ofEntity(entity));
             }
         }
-        return found.stream()
-                .filter(retained -> retained.expiresAt() > wallClock.millis() && isFor(subscription, retained))
-                .sorted(BY_POSITION)
-                .toList();
+        return found;
     }
 }

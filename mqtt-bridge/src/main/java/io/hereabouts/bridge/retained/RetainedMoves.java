@@ -1,11 +1,7 @@
 package io.hereabouts.bridge.retained;
 
-import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.hereabouts.bridge.delivery.DeliveryInterceptor;
-import io.hereabouts.bridge.delivery.Message;
-import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -19,33 +15,23 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.geofence.Region;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,52 +40,61 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An ordinary move is searched at once, so the messages are queued before the PUBACK of the move. A search among
  * many messages runs on another thread. A client has one search at a time, and its other moves wait meanwhile. They
- * also wait while the client exceeds its CPU quota.
- *
- * <p>On an ordinary edge, a new version of a message reaches {@link RetainedPlaces} before or after its live delivery.
- * If it is indexed first, a move can send it, and its live delivery and all older ones are then skipped. If it is
- * delivered first, a move does not send the older version, and {@link #sendIfMissed} sends the new one.
- *
- * <p>Confined to the edge loop, unless a method says otherwise.
+ * also wait while the client exceeds its CPU quota. Confined to the edge loop, unless a method says otherwise.
  */
-public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
+public final class RetainedMoves implements MoveListener {
 
     /** The longest step that can be the scatter of GPS positions at a border, in meters. */
     private static final double JITTER_METRES = 250;
 
-    /** The limits of the search for one move on the edge loop, which takes about a millisecond at these limits. */
+    /** The limits of the search for one client on the edge loop, which takes about a millisecond at these limits. */
     private static final int MAX_LOOP_MESSAGES = 1_000;
 
     private static final long MAX_LOOP_STEPS = 100_000;
 
     /** The limit of a search on the other thread, which is some seconds of work. */
-    private static final long MAX_STEPS = 500_000_000;
+    private static final long MAX_STEPS = 200_000_000;
 
     /** The CPU time that each move adds to its client's quota. It covers a search among a hundred messages. */
     private static final long NANOS_PER_MOVE = 100_000;
 
-    /** The number of waiting moves of one client whose origins are kept: the first ones, and the last. */
+    /** The estimate for a search on the other thread. It exceeds any allowance, so the user's reserve must cover it. */
+    private static final long LONG_SEARCH_NANOS = 1_000_000_000;
+
+    /** The number of origins that are kept for the waiting moves of a subscription: the first ones, and the last. */
     private static final int MAX_ORIGINS = 8;
 
     private static final long MAX_CACHE_BYTES = 8L << 20;
-    private static final int ENTRY_BYTES = 200;
+    private static final int ACCOUNT_BYTES = 200;
+
+    private static final Move.Place NOWHERE = new Move.Place(null, null);
 
     private static final ClientTable.Abort TOO_COSTLY = new ClientTable.Abort(
             "too_costly",
             ReasonCode.QUOTA_EXCEEDED,
-            "the session has ended because its geofences take too much CPU time for retained messages; use smaller ones");
+            "the session has ended because a move has to test too many retained messages; use fewer or smaller geofences");
 
     /**
-     * The state of a client before a move.
+     * The moves of one subscription that have not been searched yet.
      *
-     * @param place returns where each subscription was
-     * @param copies the {@link RecentCopies#count} at that time
-     * @param isJitter whether the move is so short that the client may only have seemed to be elsewhere
+     * @param origins the places that the subscription has left
+     * @param copies the {@link RecentCopies#count} at the last move
+     * @param isJitter whether all moves are so short that the subscriber may only have seemed to be elsewhere
      */
-    private record Origin(Function<Subscription, Move.Place> place, long copies, boolean isJitter) {}
+    private record Trail(List<Move.Place> origins, long copies, boolean isJitter) {
 
-    /** The last live delivery of a retained message, with the handles that the router has matched. */
-    private record Live(SourcePosition position, List<Long> handles, long at) {}
+        Trail followedBy(Trail next) {
+            List<Move.Place> all = Stream.concat(origins.stream().limit(MAX_ORIGINS - 1), next.origins.stream())
+                    .limit(MAX_ORIGINS)
+                    .toList();
+            return new Trail(all, Math.max(copies, next.copies), isJitter && next.isJitter);
+        }
+    }
+
+    private record Pending(Move move, Trail trail) {}
+
+    /** The messages that a search has found for the trail of a subscription. */
+    private record Found(Subscription subscription, Trail trail, List<RetainedMessage> messages) {}
 
     private record Account(String client, @Nullable String user) {}
 
@@ -107,58 +102,45 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
     private final SubscriptionTable subscriptions;
     private final ClientTable clients;
     private final RetainedSenders senders;
-    private final RecentCopies copies;
-    private final Function<Routed, SourcePosition> positionOf;
+    private final LiveVersions versions;
+    private final CpuQuotas cpu;
     private final Executor loop;
     private final Executor searcher;
-    private final InstantSource monotonic;
-    private final CpuQuotas cpu;
 
     private final LruCache<Account, CpuQuotas.Quota> quotas = new LruCache<>(
-            MAX_CACHE_BYTES, (account, quota) -> ENTRY_BYTES + account.client().length());
-    private final LruCache<RetainedKey, Live> live = new LruCache<>(
             MAX_CACHE_BYTES,
-            (key, last) -> ENTRY_BYTES
-                    + key.topic().length()
-                    + key.entity().length()
-                    + Long.BYTES * last.handles().size());
+            (account, quota) -> ACCOUNT_BYTES + account.client().length());
 
-    /** The origins of the moves that have not been searched yet, by client id. */
-    private final Map<String, Deque<Origin>> waiting = new HashMap<>();
+    /** The moves that have not been searched yet, by client id. */
+    private final Map<String, Map<Subscription.Key, Trail>> waiting = new HashMap<>();
 
-    /** The origins of the moves that restored sessions may have made, by client id. */
-    private final Map<String, List<Origin>> assumed = new HashMap<>();
+    /**
+     * The moves that restored sessions may have made, by client id. They wait until the session has caught up. Their
+     * messages may have matched all along, so the session must not skip the older versions.
+     */
+    private final Map<String, Map<Subscription.Key, Trail>> assumed = new HashMap<>();
 
     /** The clients whose last search is still running or sending, each with the future of that search. */
     private final Map<String, CompletableFuture<Void>> busy = new HashMap<>();
 
-    private volatile long movedAt = Long.MIN_VALUE;
-    private long truncatedAt = Long.MIN_VALUE;
-
-    /**
-     * @param positionOf returns the {@link RetainedMessage#position} that a live delivery has if it is retained
-     * @param searcher runs the searches that would take too long for the edge loop
-     */
+    /** @param searcher runs the searches that would take too long for the edge loop */
     RetainedMoves(
             RetainedPlaces places,
             SubscriptionTable subscriptions,
             ClientTable clients,
             RetainedSenders senders,
-            Function<Routed, SourcePosition> positionOf,
+            LiveVersions versions,
             CpuQuotas cpu,
             Executor loop,
-            Executor searcher,
-            InstantSource monotonic) {
+            Executor searcher) {
         this.places = places;
         this.subscriptions = subscriptions;
         this.clients = clients;
         this.senders = senders;
-        this.copies = senders.copies();
-        this.positionOf = positionOf;
+        this.versions = versions;
         this.cpu = cpu;
         this.loop = loop;
         this.searcher = searcher;
-        this.monotonic = monotonic;
     }
 
     /** Creates the feature with its timer and its thread, which end with the edge. */
@@ -168,12 +150,12 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
             SubscriptionTable subscriptions,
             ClientTable clients,
             RetainedSenders senders,
-            Function<Routed, SourcePosition> positionOf) {
+            LiveVersions versions) {
         ExecutorService searcher = Executors.newSingleThreadExecutor(new DefaultThreadFactory("retained-search", true));
         lifecycle.onClose(searcher::shutdownNow);
         EdgeLoop loop = lifecycle.loop();
-        var moves = new RetainedMoves(
-                places, subscriptions, clients, senders, positionOf, new CpuQuotas(), loop, searcher, MONOTONIC);
+        var moves =
+                new RetainedMoves(places, subscriptions, clients, senders, versions, new CpuQuotas(), loop, searcher);
         loop.every(EdgeLoop.TICK, moves::searchWaiting);
         return moves;
     }
@@ -186,59 +168,66 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
     @Override
     public CompletableFuture<Void> clientMoved(String client, @Nullable Location from, CompletableFuture<Void> routed) {
         Location to = subscriptions.locations().of(client);
-        if (to == null || to.equals(from)) {
+        if (to == null || to.equals(from) || !subscriptions.isSubscriber(client)) {
             return routed;
         }
-        var origin = new Origin(
-                subscription -> placeOf(subscription, from), copies.count(), !places.isEmpty() && isJitter(from, to));
-        return routed.whenComplete((done, failure) -> moved(client, origin));
+        long copies = senders.copies().count();
+        return routed.whenComplete((done, failure) -> {
+            versions.subscriberMoved();
+            if (!places.isEmpty()) {
+                boolean isJitter = isJitter(from, to);
+                for (Subscription each : subscriptions.ofClient(client)) {
+                    add(waiting, each.key(), new Trail(List.of(placeOf(each, from)), copies, isJitter));
+                }
+                search(client, NANOS_PER_MOVE);
+            }
+        });
     }
 
     @Override
     public void entityMoved(Subscription follower, @Nullable Area from, CompletableFuture<Void> routed) {
+        String client = follower.client();
         boolean isJitter = from instanceof Circle before
                 && subscriptions.geofenceOf(follower) instanceof Circle after
                 && isJitter(before.center(), after.center());
-        Location location = subscriptions.locations().of(follower.client());
-        var origin = new Origin(
-                each -> each.key().equals(follower.key()) ? new Move.Place(location, from) : placeOf(each, location),
-                copies.count(),
-                isJitter);
-        if (from == null && clients.of(follower.client()).isCatchingUp()) {
-            afterCatchUp(follower.client(), origin);
-        } else {
-            var unused = routed.whenComplete((done, failure) -> moved(follower.client(), origin));
-        }
+        var origin = new Move.Place(subscriptions.locations().of(client), from);
+        var trail = new Trail(List.of(origin), senders.copies().count(), isJitter);
+        var unused = routed.whenComplete((done, failure) -> {
+            versions.subscriberMoved();
+            if (!places.isEmpty()) {
+                add(from == null && clients.of(client).isCatchingUp() ? assumed : waiting, follower.key(), trail);
+                search(client, NANOS_PER_MOVE);
+            }
+        });
     }
 
     private static boolean isJitter(@Nullable Location from, Location to) {
         return from != null && new Circle(from, JITTER_METRES).covers(to);
     }
 
+    private static void add(Map<String, Map<Subscription.Key, Trail>> trails, Subscription.Key key, Trail trail) {
+        trails.computeIfAbsent(key.client(), first -> new LinkedHashMap<>(2)).merge(key, trail, Trail::followedBy);
+    }
+
     /** The entities that the session follows may have moved while no edge had the session. */
     @Override
     public void restored(String client) {
-        if (!places.isEmpty()) {
-            subscriptions.ofClient(client).stream()
-                    .filter(each -> each.constraint().geofence() instanceof Geofence.AroundEntity)
-                    .forEach(each -> entityMoved(each, /* from= */ null, completedFuture(null)));
-        }
+        assumeMoves(client, each -> each.constraint().geofence() instanceof Geofence.AroundEntity);
     }
 
     /** The stored location can be out of date, so the client may lack a message that matches at that location. */
     @Override
     public void recovered(String client) {
-        if (!places.isEmpty() && subscriptions.locations().of(client) != null) {
-            afterCatchUp(client, new Origin(each -> placeOf(each, null), copies.count(), /* isJitter= */ false));
-        }
+        assumeMoves(client, each -> subscriptions.locations().of(client) != null);
     }
 
-    /**
-     * Searches for an assumed move when the session has caught up. The messages may have matched all along, so their
-     * older versions must not be skipped.
-     */
-    private void afterCatchUp(String client, Origin origin) {
-        assumed.computeIfAbsent(client, first -> new ArrayList<>(1)).add(origin);
+    private void assumeMoves(String client, Predicate<Subscription> mayHaveMoved) {
+        if (!places.isEmpty()) {
+            var trail = new Trail(List.of(NOWHERE), senders.copies().count(), /* isJitter= */ false);
+            subscriptions.ofClient(client).stream()
+                    .filter(mayHaveMoved)
+                    .forEach(each -> add(assumed, each.key(), trail));
+        }
     }
 
     @Override
@@ -255,29 +244,11 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         return new Move.Place(location, Move.isAround(subscription) ? subscriptions.geofenceOf(subscription) : null);
     }
 
-    private void moved(String client, Origin origin) {
-        if (!subscriptions.isSubscriber(client)) {
-            return;
-        }
-        // The time is set before the index is read. So either this thread finds a new message in the index, or the
-        // thread that has added the message finds that there has been a move.
-        movedAt = monotonic.millis();
-        if (places.isEmpty()) {
-            return;
-        }
-        Deque<Origin> origins = waiting.computeIfAbsent(client, first -> new ArrayDeque<>(1));
-        if (origins.size() == MAX_ORIGINS) {
-            origins.removeLast();
-        }
-        origins.add(origin);
-        search(client, NANOS_PER_MOVE);
-    }
-
     /** Searches for the moves that had to wait. Must be called at each tick. */
     void searchWaiting() {
         for (String client : List.copyOf(assumed.keySet())) {
             if (!clients.of(client).isCatchingUp()) {
-                Objects.requireNonNull(assumed.remove(client)).forEach(origin -> moved(client, origin));
+                Objects.requireNonNull(assumed.remove(client)).forEach((key, trail) -> add(waiting, key, trail));
             }
         }
         List.copyOf(waiting.keySet()).forEach(client -> search(client, 0));
@@ -292,52 +263,18 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         if (!quota.tryStart(0)) {
             return;
         }
-        Deque<Origin> origins = Objects.requireNonNull(waiting.remove(client));
-        List<Move> moves = movesOf(client, origins);
-        BiPredicate<Subscription, RetainedMessage> isMissing = missingSince(client, origins);
-        int messagesPerMove = MAX_LOOP_MESSAGES / Math.max(1, moves.size());
-        Optional<CompletableFuture<Void>> sentAtOnce =
-                tryFind(moves, messagesPerMove, MAX_LOOP_STEPS).map(found -> send(found, isMissing));
+        List<Pending> moves = takeMoves(client);
+        Optional<CompletableFuture<Void>> sentAtOnce = tryFind(
+                        moves, MAX_LOOP_MESSAGES / Math.max(1, moves.size()), MAX_LOOP_STEPS)
+                .map(found -> allOf(found.stream().map(this::send).toList()));
         quota.stop();
-        CompletableFuture<Void> sent = sentAtOnce.orElseGet(() -> findAndSend(client, moves, quota, isMissing));
+        CompletableFuture<Void> sent = sentAtOnce.orElseGet(
+                () -> CompletableFuture.supplyAsync(() -> searchLong(client, moves, quota), searcher)
+                        .thenComposeAsync(Supplier::get, loop));
         if (!sent.isDone()) {
             busy.put(client, sent);
             EdgeLoop.watch(sent.thenRun(() -> busy.remove(client, sent)));
         }
-    }
-
-    private CompletableFuture<Void> findAndSend(
-            String client,
-            List<Move> moves,
-            CpuQuotas.Quota quota,
-            BiPredicate<Subscription, RetainedMessage> isMissing) {
-        return CompletableFuture.supplyAsync(
-                        () -> quota.charge(() -> tryFind(moves, Integer.MAX_VALUE, MAX_STEPS)), searcher)
-                .thenComposeAsync(
-                        found -> {
-                            if (found.isEmpty() && subscriptions.isSubscriber(client)) {
-                                clients.abort(client, TOO_COSTLY);
-                            }
-                            return sendInTurn(found.orElse(Map.of()), quota, isMissing);
-                        },
-                        loop);
-    }
-
-    /** Serves each subscription in a task of its own, so that other clients are served in between. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
-    private CompletableFuture<Void> sendInTurn(
-            Map<Subscription, List<RetainedMessage>> found,
-            CpuQuotas.Quota quota,
-            BiPredicate<Subscription, RetainedMessage> isMissing) {
-        List<CompletableFuture<Void>> sent = new ArrayList<>();
-        CompletableFuture<?> turn = completedFuture(null);
-        for (var each : found.entrySet()) {
-            Map<Subscription, List<RetainedMessage>> one = Map.ofEntries(each);
-            var begun = turn.thenApplyAsync(previous -> quota.charge(() -> send(one, isMissing)), loop);
-            sent.add(begun.thenCompose(sending -> sending));
-            turn = begun;
-        }
-        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
     }
 
     private CpuQuotas.Quota quotaOf(String client) {
@@ -350,149 +287,84 @@ public final class RetainedMoves implements DeliveryInterceptor, MoveListener {
         return quota;
     }
 
-    private List<Move> movesOf(String client, Deque<Origin> origins) {
+    private List<Pending> takeMoves(String client) {
         Location location = subscriptions.locations().of(client);
-        return subscriptions.ofClient(client).stream()
-                .filter(Move::concerns)
-                .map(each -> new Move(
-                        each,
-                        origins.stream()
-                                .map(origin -> origin.place().apply(each))
-                                .toList(),
-                        placeOf(each, location)))
-                .toList();
+        List<Pending> moves = new ArrayList<>();
+        Objects.requireNonNull(waiting.remove(client)).forEach((key, trail) -> {
+            Subscription subscription = subscriptions.get(key);
+            if (subscription != null && Move.concerns(subscription)) {
+                moves.add(new Pending(new Move(subscription, trail.origins(), placeOf(subscription, location)), trail));
+            }
+        });
+        return moves;
     }
 
-    /** Returns the messages of each subscription, or empty if the search exceeds a limit. Thread-safe. */
-    private Optional<Map<Subscription, List<RetainedMessage>>> tryFind(List<Move> moves, int messages, long steps) {
+    /** Returns the messages of the subscriptions that have any, or empty if the search exceeds a limit. Thread-safe. */
+    private Optional<List<Found>> tryFind(List<Pending> moves, int messagesPerMove, long steps) {
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(steps, "the search takes too much work");
-        Map<Subscription, List<RetainedMessage>> found = new LinkedHashMap<>();
+        List<Found> found = new ArrayList<>();
         try {
-            moves.forEach(move -> found.put(move.subscription(), move.search(places, messages, budget)));
-            return Optional.of(found);
+            moves.forEach(each -> found.add(new Found(
+                    each.move().subscription(), each.trail(), each.move().search(places, messagesPerMove, budget))));
         } catch (TooComplexException e) {
             return Optional.empty();
         }
+        found.removeIf(each -> each.messages().isEmpty());
+        return Optional.of(found);
     }
 
-    /**
-     * Returns a test for whether a subscription still needs a message that its search has found. After jitter it does
-     * not need a message that it has been given recently, unless that copy may have been dropped.
-     */
-    private BiPredicate<Subscription, RetainedMessage> missingSince(String client, Deque<Origin> origins) {
-        long since = origins.getLast().copies();
-        boolean isJitter = origins.stream().allMatch(Origin::isJitter) && !senders.hasDroppedRecently(client);
-        return (subscription, message) -> isNewest(message)
-                && copies.atLeast(subscription, message.key(), message.position())
-                        .filter(given -> given.number() > since
-                                || (isJitter && clients.of(client).isCurrent(given.connection())))
-                        .isEmpty();
-    }
-
-    private CompletableFuture<Void> send(
-            Map<Subscription, List<RetainedMessage>> found, BiPredicate<Subscription, RetainedMessage> isMissing) {
-        return CompletableFuture.allOf(found.entrySet().stream()
-                .filter(each -> !each.getValue().isEmpty())
-                .map(each -> senders.sendFound(each.getKey(), each.getValue(), isMissing))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    /** Returns false if the message has been replaced or cleared, in the index or by a live delivery. */
-    private boolean isNewest(RetainedMessage message) {
-        RetainedMessage indexed = places.get(message.key());
-        Live last = lastLive(message.key());
-        return indexed != null
-                && indexed.position().equals(message.position())
-                && (last == null || !message.position().isBefore(last.position()));
-    }
-
-    private @Nullable Live lastLive(RetainedKey key) {
-        Live last = live.get(key);
-        return last != null && last.at() > Math.max(truncatedAt, monotonic.millis() - RecentCopies.MILLIS)
-                ? last
-                : null;
-    }
-
-    /** Returns whether a subscriber has moved so recently that it may have missed a new message. Thread-safe. */
-    boolean hasRecentMove() {
-        return movedAt > monotonic.millis() - RecentCopies.MILLIS;
-    }
-
-    /**
-     * Sends a new message to the subscriptions that it matches now, but that were elsewhere at its live delivery, or
-     * whose region was not active yet. The {@link RoutingWatermark} must have passed the message.
-     */
-    void sendIfMissed(RetainedMessage message) {
-        if (!isNewest(message)) {
-            return;
+    /** Searches on the other thread, and returns the task with which the edge loop continues. */
+    private Supplier<CompletableFuture<Void>> searchLong(String client, List<Pending> moves, CpuQuotas.Quota quota) {
+        // Other clients of the same user may have emptied its reserve while this search was queued.
+        if (!quota.tryStart(LONG_SEARCH_NANOS)) {
+            return () -> {
+                moves.forEach(each -> add(waiting, each.move().subscription().key(), each.trail()));
+                return completedFuture(null);
+            };
         }
-        Live last = lastLive(message.key());
-        Set<Long> handles = new HashSet<>(last == null ? List.of() : last.handles());
-        Location at = message.location();
-        if (at != null) {
-            long[] regions = new long[Region.MAX_PER_LOCATION];
-            Arrays.stream(regions, 0, Region.handlesAt(at.lon(), at.lat(), regions))
-                    .forEach(handles::add);
-        }
-        senders.offerToMatching(
-                message,
-                handles,
-                each -> dependsOnPlace(each, message.hasGeofence())
-                        && !clients.of(each.client()).isCatchingUp()
-                        && copies.atLeast(each, message.key(), message.position())
-                                .isEmpty());
-    }
-
-    static boolean dependsOnPlace(Subscription subscription, boolean messageHasGeofence) {
-        return (messageHasGeofence || Move.isAround(subscription)) && Move.concerns(subscription);
-    }
-
-    /** Excludes the subscriptions to which a move has sent this version or a newer one, and records the others. */
-    @Override
-    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
-        Message message = routed.message();
-        if (!message.publication().getRetain()) {
-            return null;
-        }
-        var key = new RetainedKey(message.publication().getTopic(), message.key());
-        RetainedMessage indexed = places.get(key);
-        SourcePosition position = positionOf.apply(routed);
-        boolean hasPlace = indexed != null || message.location() != null || message.geofence() != null;
-        if (hasPlace && message.hops() == 0) {
-            live.put(key, new Live(position, routed.delivery().getHandles(), monotonic.millis()));
-        }
-        boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
-        return subscription -> {
-            boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
-            if (isNew
-                    && dependsOnPlace(subscription, hasGeofence)
-                    && !clients.of(subscription.client()).isCatchingUp()) {
-                copies.add(subscription, key, position);
+        Optional<List<Found>> found = tryFind(moves, Integer.MAX_VALUE, MAX_STEPS);
+        quota.stop();
+        return () -> {
+            if (found.isEmpty() && subscriptions.isSubscriber(client)) {
+                clients.abort(client, TOO_COSTLY);
             }
-            return isNew;
+            return sendInTurn(found.orElse(List.of()), quota);
         };
     }
 
-    @Override
-    public boolean admitsMissed(Routed routed, Subscription subscription) {
-        Publication publication = routed.message().publication();
-        return !publication.getRetain()
-                || copies.atLeast(
-                                subscription,
-                                new RetainedKey(
-                                        publication.getTopic(), routed.message().key()),
-                                positionOf.apply(routed))
-                        .isEmpty();
+    /** Serves each subscription in a task of its own, so that other clients are served in between. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
+    private CompletableFuture<Void> sendInTurn(List<Found> found, CpuQuotas.Quota quota) {
+        List<CompletableFuture<Void>> sent = new ArrayList<>();
+        CompletableFuture<?> turn = completedFuture(null);
+        for (Found each : found) {
+            var begun = turn.thenApplyAsync(previous -> quota.charge(() -> send(each)), loop);
+            sent.add(begun.thenCompose(sending -> sending));
+            turn = begun;
+        }
+        return allOf(sent);
     }
 
-    @Override
-    public List<Long> intercept(Routed routed, List<Long> handles, boolean isLive, long now) {
-        return handles;
+    private static CompletableFuture<Void> allOf(List<CompletableFuture<Void>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
     }
 
-    @Override
-    public void possibleLoss() {
-        truncatedAt = monotonic.millis();
-        copies.clear();
+    /**
+     * Sends the found messages, except those that the subscription has been given since its move. After jitter it also
+     * does not get those that it has been given before, unless such a copy may have been dropped.
+     */
+    private CompletableFuture<Void> send(Found found) {
+        String client = found.subscription().client();
+        boolean isJitter = found.trail().isJitter() && !senders.hasDroppedRecently(client);
+        long since = found.trail().copies();
+        return senders.sendFound(
+                found.subscription(),
+                found.messages(),
+                (subscription, message) -> versions.isNewest(message)
+                        && senders.copies()
+                                .atLeast(subscription, message.key(), message.position())
+                                .filter(given -> given.number() > since
+                                        || (isJitter && clients.of(client).isCurrent(given.connection())))
+                                .isEmpty());
     }
 }

@@ -16,9 +16,9 @@ import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.Interests;
+import io.hereabouts.bridge.subscription.MoveListener;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
@@ -42,6 +42,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     private final RetainedReader reader;
     private final RetainedSenders senders;
     private final RetainedDeliveries deliveries;
+    private final LiveVersions versions;
     private final RetainedMoves moves;
 
     /** Loads the retained messages. Blocks until the Kafka topic {@code retained} has been read to its end. */
@@ -69,7 +70,8 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
                 new RetainedSenders(subscriptions, clients, outboxes, fanOut, loop, loop.clock(), MONOTONIC, search);
         this.deliveries =
                 new RetainedDeliveries(subscriptions, table, outboxes, senders, loop, MONOTONIC, reader::submit);
-        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, Routed::position);
+        this.versions = new LiveVersions(table.places(), clients, senders, Routed::position, MONOTONIC);
+        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, versions);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
@@ -92,7 +94,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
      * @param dispatched returns the position up to which the edge has dispatched its deliveries; called on that thread
      */
     public void start(Supplier<LogPosition> dispatched) {
-        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries, moves);
+        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries, versions);
     }
 
     @Override
@@ -105,8 +107,12 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         senders.restore(client);
     }
 
+    public LiveVersions versions() {
+        return versions;
+    }
+
     @Override
-    public RetainedMoves moves() {
+    public MoveListener moves() {
         return moves;
     }
 

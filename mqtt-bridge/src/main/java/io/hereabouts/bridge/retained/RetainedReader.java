@@ -144,10 +144,10 @@ final class RetainedReader {
      * Starts the reader's thread as soon as the broker listens.
      *
      * @param deliveries receives the candidates that are ready to be sent; called on the edge loop
-     * @param moves likewise receives the candidates for subscribers that have moved
+     * @param versions likewise receives the candidates for subscribers that have moved
      */
-    void start(RoutingWatermark watermark, RetainedDeliveries deliveries, RetainedMoves moves) {
-        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, moves)));
+    void start(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions) {
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, versions)));
     }
 
     /**
@@ -178,7 +178,7 @@ final class RetainedReader {
      * Runs one iteration of the reader's loop. {@link #submit} can abort any call of the Kafka consumer with a wake-up,
      * so each step must leave a state from which the next iteration can continue.
      */
-    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, RetainedMoves moves)
+    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions)
             throws InterruptedException {
         Predicate<Retained> routed = retained -> watermark.isReached(retained.position()) || feed.isTruncated(retained);
         if (!table.isEmpty()) {
@@ -202,9 +202,10 @@ final class RetainedReader {
                 watermark.endsAt(end);
             }
             inBatches(feed.due(routed), loop, deliveries::deliver);
-            inBatches(feed.dueForMoves(routed), loop, due -> due.forEach(each -> moves.sendIfMissed(each.retained())));
+            inBatches(
+                    feed.dueForMoves(routed), loop, due -> due.forEach(each -> versions.sendIfMissed(each.retained())));
         }
-        nextRecords().forEach(record -> apply(record, deliveries, moves));
+        nextRecords().forEach(record -> apply(record, deliveries, versions));
         log.rewrite(writer);
     }
 
@@ -249,10 +250,10 @@ final class RetainedReader {
         }
     }
 
-    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries, RetainedMoves moves) {
+    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries, LiveVersions versions) {
         if (record.topic().equals(config.topics().retained())) {
             log.apply(record, feed)
-                    .filter(retained -> retained.hasPlace() && moves.hasRecentMove())
+                    .filter(retained -> retained.hasPlace() && versions.hasRecentMove())
                     .ifPresent(feed::changedDuringMoves);
             return;
         }

@@ -1,6 +1,9 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.subscription.Subscription;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The request of one subscription for retained messages. Compared by identity: each SUBSCRIBE makes new requests. */
 final class RetainedRequest {
@@ -17,7 +20,15 @@ final class RetainedRequest {
      */
     volatile long searchNumber = Long.MAX_VALUE;
 
+    /** The keys of the only messages to test; null for all messages. */
+    final @Nullable List<RetainedKey> among;
+
     RetainedRequest(Subscription subscription, boolean replaces) {
+        this(subscription, replaces, /* among= */ null);
+    }
+
+    RetainedRequest(Subscription subscription, boolean replaces, @Nullable List<RetainedKey> among) {
+        this.among = among;
         this.subscription = subscription;
         this.replaces = replaces;
     }

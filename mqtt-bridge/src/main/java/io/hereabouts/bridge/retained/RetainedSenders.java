@@ -30,7 +30,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +47,11 @@ public final class RetainedSenders {
         /**
          * Returns the messages that now match the topic filter and the neighborhood, in the order of their positions.
          * The result may complete on any thread.
+         *
+         * @param among the keys of the only messages to test; null for all messages
          */
-        CompletableFuture<? extends List<? extends RetainedMessage>> find(Subscription subscription);
+        CompletableFuture<? extends List<? extends RetainedMessage>> find(
+                Subscription subscription, @Nullable List<RetainedKey> among);
     }
 
     private static final int BATCH_MESSAGES = 500;
@@ -135,20 +137,14 @@ public final class RetainedSenders {
         if (!subscription.neighborhood().hasMembers()) {
             return send(subscription, found, isMissing);
         }
-        return search.find(subscription)
-                .thenApply(ofMembers -> {
-                    Set<RetainedKey> keys =
-                            ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet());
-                    return found.stream()
-                            .filter(each -> keys.contains(each.key()))
-                            .toList();
-                })
+        return search.find(
+                        subscription, found.stream().map(RetainedMessage::key).toList())
                 .thenComposeAsync(ofMembers -> send(subscription, ofMembers, isMissing), loop);
     }
 
     private CompletableFuture<Void> send(
             Subscription subscription,
-            List<RetainedMessage> messages,
+            List<? extends RetainedMessage> messages,
             BiPredicate<Subscription, RetainedMessage> isMissing) {
         Subscription current = current(subscription);
         if (current == null) {
@@ -194,7 +190,7 @@ public final class RetainedSenders {
     private Optional<Recipient> recipientOf(Subscription subscription, RetainedMessage retained, Message message) {
         Optional<Recipient> recipient =
                 retained.ref().expiresAt() > clock.millis() ? fanOut.retained(subscription, message) : Optional.empty();
-        if (recipient.isPresent() && RetainedMoves.dependsOnPlace(subscription, retained.hasGeofence())) {
+        if (recipient.isPresent() && Move.canSend(subscription, retained.hasGeofence())) {
             copies.add(subscription, retained.key(), retained.position());
         }
         return recipient;
@@ -330,7 +326,7 @@ public final class RetainedSenders {
 
         private void load(Placeholder place, RetainedSnapshot first, long connectedAt) {
             int unloadsBefore = unloads;
-            EdgeLoop.watch(search.find(first.subscription)
+            EdgeLoop.watch(search.find(first.subscription, /* among= */ null)
                     .thenAcceptAsync(
                             found -> {
                                 if (unloads == unloadsBefore

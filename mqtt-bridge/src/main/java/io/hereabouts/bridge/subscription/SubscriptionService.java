@@ -179,7 +179,9 @@ public final class SubscriptionService {
      * Thread-safe.
      */
     public boolean wantsEveryMove(String client) {
-        return retained.moves().wantsEveryMove() && table.countOf(client) <= MAX_SUBSCRIPTIONS_FOR_EVERY_MOVE;
+        return retained.moves().wantsEveryMove()
+                && table.isSubscriber(client)
+                && table.countOf(client) <= MAX_SUBSCRIPTIONS_FOR_EVERY_MOVE;
     }
 
     private void storeLocations() {

@@ -24,6 +24,7 @@ import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -55,24 +56,25 @@ class RetainedMovesCostTest {
     /** The CPU time that passes between two readings of the CPU clock. */
     private long nanosPerSearch;
 
+    private final InstantSource clock = () -> Instant.EPOCH;
+    private final RetainedSenders senders = new RetainedSenders(
+            subscriptions,
+            edge.clients(),
+            edge.outboxes(),
+            edge.fanOut(),
+            loop::add,
+            clock,
+            clock,
+            (subscription, among) -> completedFuture(List.of()));
     private final RetainedMoves moves = new RetainedMoves(
             PLACES,
             subscriptions,
             edge.clients(),
-            new RetainedSenders(
-                    subscriptions,
-                    edge.clients(),
-                    edge.outboxes(),
-                    edge.fanOut(),
-                    loop::add,
-                    () -> Instant.EPOCH,
-                    () -> Instant.EPOCH,
-                    subscription -> completedFuture(List.of())),
-            Routed::position,
+            senders,
+            new LiveVersions(PLACES, edge.clients(), senders, Routed::position, clock),
             new CpuQuotas(() -> cpuNanos += nanosPerSearch, () -> wallNanos),
             loop::add,
-            searcher::add,
-            () -> Instant.EPOCH);
+            searcher::add);
 
     @BeforeAll
     static void retain() throws UndecodableException {
@@ -190,6 +192,30 @@ class RetainedMovesCostTest {
         move("many", 50_200);
 
         assertThat(searcher).hasSize(1);
+    }
+
+    @Test
+    void shouldLetOneUserRunOnlyTheLargeSearchesThatItsReserveCovers() {
+        RecordingLink first = subscribe("first", HUGE_METRES);
+        RecordingLink second = subscribe("second", HUGE_METRES);
+        List.of("first", "second").forEach(client -> {
+            edge.clients().add(client, "user", null);
+            move(client, 50_200);
+        });
+
+        nanosPerSearch = Duration.ofSeconds(3).toNanos();
+        searcher.remove().run();
+        nanosPerSearch = 0;
+        searcher.remove().run();
+        runLoop();
+        assertThat(sites(first)).isNotEmpty();
+        assertThat(sites(second)).isEmpty();
+
+        wallNanos += Duration.ofMinutes(1).toNanos();
+        moves.searchWaiting();
+        searcher.remove().run();
+        runLoop();
+        assertThat(sites(second)).isNotEmpty();
     }
 
     /** Connects a client that has one subscription with {@code AROUND} for each radius. */

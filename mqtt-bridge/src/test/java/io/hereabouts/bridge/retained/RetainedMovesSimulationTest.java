@@ -75,19 +75,27 @@ class RetainedMovesSimulationTest {
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final Queue<Runnable> searcher = new ArrayDeque<>();
     private final RetainedSenders senders = new RetainedSenders(
-            edge.table(), edge.clients(), edge.outboxes(), edge.fanOut(), loop::add, clock, clock, subscription -> {
+            edge.table(),
+            edge.clients(),
+            edge.outboxes(),
+            edge.fanOut(),
+            loop::add,
+            clock,
+            clock,
+            (subscription, among) -> {
                 throw new AssertionError("no subscription has a neighborhood");
             });
+    private final LiveVersions versions =
+            new LiveVersions(table.places(), edge.clients(), senders, Routed::position, clock);
     private final RetainedMoves moves = new RetainedMoves(
             table.places(),
             edge.table(),
             edge.clients(),
             senders,
-            Routed::position,
+            versions,
             new CpuQuotas(() -> 0, () -> 0),
             loop::add,
-            searcher::add,
-            clock);
+            searcher::add);
 
     private final ScriptedLog deliveries = new ScriptedLog();
     private final List<Version> published = new ArrayList<>();
@@ -197,11 +205,19 @@ class RetainedMovesSimulationTest {
                     NeighborhoodId.EVERYWHERE.handle(), Region.EARTH.id().handle());
             Routed stored = deliveries.append(EDGE, next.offset(), next.publication(), handles.toArray(Long[]::new));
             Message message = next.message();
-            var included =
-                    Objects.requireNonNull(moves.restrict(new Routed(stored.delivery(), stored.ref(), message), now));
+            var included = Objects.requireNonNull(
+                    versions.restrict(new Routed(stored.delivery(), stored.ref(), message), now));
             edge.fanOut().expand(handles, message, included, List.of()).forEach(recipient -> edge.outboxes()
                     .offer(recipient, stored.ref(), message, now));
             edge.outboxes().flush();
+            checkReceived();
+            for (String client : CLIENTS) {
+                if (next.expiresAt() > now && matches(client, next)) {
+                    assertThat(received.get(List.of(client, next.entity())))
+                            .as("what %s has after the live delivery of %s, which may clear", client, next)
+                            .isGreaterThanOrEqualTo(next.offset());
+                }
+            }
         }
     }
 
@@ -218,7 +234,7 @@ class RetainedMovesSimulationTest {
                     RetainedRecord.version(next.offset()),
                     RetainedRecord.record(Framing.encode(next.publication())));
             table.put(retained);
-            if (moves.hasRecentMove()) {
+            if (versions.hasRecentMove()) {
                 candidates.add(retained);
             }
         }
@@ -226,7 +242,7 @@ class RetainedMovesSimulationTest {
 
     private void passWatermark() {
         if (!candidates.isEmpty() && candidates.element().position().offset() < dispatched) {
-            moves.sendIfMissed(candidates.remove());
+            versions.sendIfMissed(candidates.remove());
         }
     }
 

@@ -154,6 +154,10 @@ class DerivedPublicationsIT {
         device.publish(
                 "readings/ice", QOS_1, warning.formatted(13.5, Instant.now().plusSeconds(3_600)));
         device.publish("readings/ice", QOS_1, warning.formatted(13.4, Instant.EPOCH));
+        for (String unreadable : List.of("{}", warning.formatted(13.4, "soon"))) {
+            assertThat(device.publishAsync("readings/ice", 1, unreadable).join().reason())
+                    .startsWith("the publish rule");
+        }
         device.publish("readings/ice", QOS_1, current);
 
         awaitPayloads(inside, current);
