@@ -55,7 +55,7 @@ class RefusalsIT {
             producer.send(new ProducerRecord<>(
                             STACK.topics.entities(),
                             "known".getBytes(java.nio.charset.StandardCharsets.UTF_8),
-                            Framing.encode(new Entity(1L, List.of("detector"), null, List.of()))))
+                            Framing.encode(new Entity(1L, List.of("detector"), null, List.of(), List.of(), ""))))
                     .get();
         } catch (Exception e) {
             throw new IllegalStateException(e);

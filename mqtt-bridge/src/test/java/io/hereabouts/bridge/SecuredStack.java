@@ -187,7 +187,7 @@ final class SecuredStack implements AutoCloseable {
             producer.send(new ProducerRecord<>(
                             stack.topics.entities(),
                             id.getBytes(StandardCharsets.UTF_8),
-                            Framing.encode(new Entity(1L, List.of(category), null, List.of()))))
+                            Framing.encode(new Entity(1L, List.of(category), null, List.of(), List.of(), ""))))
                     .get();
         }
     }

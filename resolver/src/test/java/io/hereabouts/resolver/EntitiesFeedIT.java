@@ -11,6 +11,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -34,6 +35,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -313,6 +315,42 @@ class EntitiesFeedIT {
                         .isNull();
             }
         }
+    }
+
+    @Test
+    void shouldAddTheMarkerToALineThatVersion4MirroredAndFollowItsGeometry() throws Exception {
+        TopicCatalogue topics = topics("marker.");
+        // Schema id 1,000,000,009, world version 1, the category "a", no geometry and no point.
+        byte[] ofVersion4 = HexFormat.of().parseHex("003b9aca09" + "02" + "02026100" + "00" + "00");
+        assertThat(Framing.decode(ofVersion4, Entity.class).getCategories()).containsExactly("a");
+        EntityId id = EntityId.of("line");
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("version-4"))) {
+            int partition = Partitions.partitionOf(id.bytes(), topics.entityPartitions());
+            producer.send(new ProducerRecord<>(topics.entities(), partition, id.bytes(), ofVersion4))
+                    .get();
+        }
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        PostgisConnection connection = PostgisConnection.of(database.url(), database.user(), database.password());
+        try (PostgisWorld world = PostgisWorld.open(connection, ResolutionLimits.DEFAULT)) {
+            for (int end : List.of(2, 4)) {
+                world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                        id,
+                        GeometryCodec.readWkt("LINESTRING (0 1, " + end + " 1)"),
+                        new TreeSet<>(List.of(Category.of("a")))))));
+
+                assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
+                assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(0, 0));
+
+                EntityPoints markers = EntityPoints.markers("", new SharedBudget(1_000), changed -> {});
+                markers.load(kafka, topics, "markers").orElseThrow().close();
+                assertThat(markers.of("line")).isEqualTo(new Location(end / 2.0, 1));
+            }
+        }
+        EntityPoints points = new EntityPoints(List.of(Category.of("a")));
+        points.load(kafka, topics, "points").orElseThrow().close();
+        assertThat(points.of("line"))
+                .as("edge.locate-entities uses only points")
+                .isNull();
     }
 
     private static InMemoryWorld scratch() {

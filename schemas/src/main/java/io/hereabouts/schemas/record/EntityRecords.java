@@ -28,7 +28,9 @@ public final class EntityRecords {
                 ByteBuffer.wrap(new WKBWriter().write(entity.geometry())),
                 entity.geometry() instanceof Point point && !point.isEmpty()
                         ? List.of(point.getX(), point.getY())
-                        : List.of());
+                        : List.of(),
+                /* marker= */ List.of(),
+                /* geometryDigest= */ "");
     }
 
     /**

@@ -65,7 +65,7 @@ public final class SchemaIds {
     public static final int DELIVERY = BASE + 50;
     public static final int RESOLVED = BASE + 7;
     public static final int APPLIED = BASE + 8;
-    public static final int ENTITY = BASE + 9;
+    public static final int ENTITY = BASE + 58;
     public static final int STORED_SUBSCRIPTION = BASE + 10;
     public static final int NEIGHBORHOOD_STATUS = BASE + 12;
     public static final int PARTITION_EXPANSION_STATE = BASE + 13;
@@ -136,6 +136,7 @@ public final class SchemaIds {
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),
+            Map.entry(BASE + 9, "entity-4.0.avsc"),
             Map.entry(BASE + 37, "entity_state-4.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),
             Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));

@@ -30,16 +30,17 @@ class EntityRecordsTest {
 
     @Test
     void shouldRefuseWhatIsNoEntity() {
-        assertThatThrownBy(() -> EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), null, List.of())))
+        assertThatThrownBy(() ->
+                        EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), null, List.of(), List.of(), "")))
                 .isExactlyInstanceOf(UndecodableException.class)
                 .hasMessageContaining("PostGIS");
         Entity good = EntityRecords.toRecord(city.get(0), 1);
         assertThatThrownBy(() -> EntityRecords.fromRecord("", good)).isExactlyInstanceOf(UndecodableException.class);
-        assertThatThrownBy(
-                        () -> EntityRecords.fromRecord("x", new Entity(1L, List.of(), good.getGeometry(), List.of())))
+        assertThatThrownBy(() -> EntityRecords.fromRecord(
+                        "x", new Entity(1L, List.of(), good.getGeometry(), List.of(), List.of(), "")))
                 .isExactlyInstanceOf(UndecodableException.class);
-        assertThatThrownBy(() ->
-                        EntityRecords.fromRecord("x", new Entity(1L, List.of("/"), good.getGeometry(), List.of())))
+        assertThatThrownBy(() -> EntityRecords.fromRecord(
+                        "x", new Entity(1L, List.of("/"), good.getGeometry(), List.of(), List.of(), "")))
                 .isExactlyInstanceOf(UndecodableException.class);
     }
 
@@ -54,7 +55,8 @@ class EntityRecordsTest {
                 wkb[random.nextInt(Math.min(wkb.length, 20))] = (byte) random.nextInt();
             }
             try {
-                EntityRecords.fromRecord("x", new Entity(1L, List.of("a"), ByteBuffer.wrap(wkb), List.of()));
+                EntityRecords.fromRecord(
+                        "x", new Entity(1L, List.of("a"), ByteBuffer.wrap(wkb), List.of(), List.of(), ""));
             } catch (UndecodableException e) {
                 assertThat(e.getMessage()).startsWith("entity x");
             }

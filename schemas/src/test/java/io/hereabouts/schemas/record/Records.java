@@ -78,7 +78,12 @@ final class Records {
             case SchemaIds.APPLIED -> new Applied(integer(r), integer(r), number(r), number(r));
             case SchemaIds.ENTITY ->
                 new Entity(
-                        number(r), list(r, () -> text(r)), r.nextBoolean() ? null : bytes(r), list(r, r::nextDouble));
+                        number(r),
+                        list(r, () -> text(r)),
+                        r.nextBoolean() ? null : bytes(r),
+                        list(r, r::nextDouble),
+                        list(r, r::nextDouble),
+                        text(r));
             case SchemaIds.STORED_SUBSCRIPTION ->
                 new StoredSubscription(
                         text(r),

@@ -18,8 +18,10 @@ import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.feed.WorldWriter;
+import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -219,11 +221,57 @@ class EntityLocationIT {
         assertThat(reached(DISTRICT, old, recent, lamp)).containsExactly(recent, lamp);
     }
 
+    @Test
+    void shouldPlaceLinesAndAreasOfPostgisAsThoseInMemory(@TempDir Path other) throws Exception {
+        List<PhysicalEntity> world = List.of(
+                site("lamp/row", "MULTILINESTRING ((12 52.5, 13 52.5), (13.25 52.5, 15.25 52.5))"),
+                site(
+                        "lamp/ring",
+                        "POLYGON ((13 52, 17 52, 17 53, 13 53, 13 52), (14 52.1, 16.5 52.1, 16.5 52.9,"
+                                + " 14 52.9, 14 52.1))"));
+        apply(ChangeSet.upsert(world));
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        try (Cluster second = new Cluster(other, 1)) {
+            EmbeddedStack postgis = second.startStack(
+                    world,
+                    "world.kind=postgis",
+                    "world.postgis.url=" + database.url(),
+                    "world.postgis.user=" + database.user(),
+                    "world.postgis.password=" + database.password(),
+                    "rules.file=" + directory.resolve("rules.yaml"));
+            for (int port : List.of(cluster.startEdge("memory").port(), postgis.mqttPort())) {
+                try (MqttTestClient row = client(port);
+                        MqttTestClient ring = client(port)) {
+                    row.publish("lamp/row", QOS_1, "on");
+                    ring.publish("lamp/ring", QOS_1, "on");
+
+                    assertThat(reachedFrom(row, "CIRCLE (13.75 52.5, 1)", row, ring))
+                            .containsExactly(row);
+                    assertThat(reachedFrom(row, "CIRCLE (13.5 52.5, 1)", row, ring))
+                            .containsExactly(ring);
+                }
+            }
+
+            try (MqttTestClient row = client(postgis.mqttPort());
+                    WorldTarget target = postgis.wiring().worldTarget()) {
+                row.publish("lamp/row", QOS_1, "on");
+                target.upsert(site("lamp/row", "LINESTRING (2.2 48.8, 2.4 48.8)"));
+                target.finish();
+
+                await().until(() -> reachedFrom(row, PARIS, row).contains(row));
+            }
+        }
+    }
+
     /** Sends a message to an area, and returns the clients that receive it. */
     private List<MqttTestClient> reached(String geofence, MqttTestClient... clients) {
+        return reachedFrom(office, geofence, clients);
+    }
+
+    private static List<MqttTestClient> reachedFrom(MqttTestClient sender, String geofence, MqttTestClient... clients) {
         String id = UUID.randomUUID().toString();
-        office.publish("commands", QOS_1, id, "geofence", geofence);
-        office.publish("commands", QOS_1, "after " + id);
+        sender.publish("commands", QOS_1, id, "geofence", geofence);
+        sender.publish("commands", QOS_1, "after " + id);
         await().until(() -> Stream.of(clients).allMatch(each -> each.payloads().contains("after " + id)));
         return Stream.of(clients).filter(each -> each.payloads().contains(id)).toList();
     }
@@ -262,8 +310,12 @@ class EntityLocationIT {
     }
 
     private void put(String id, String wkt) {
-        apply(ChangeSet.upsert(List.of(new PhysicalEntity(
-                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of("site")))))));
+        apply(ChangeSet.upsert(List.of(site(id, wkt))));
+    }
+
+    private static PhysicalEntity site(String id, String wkt) {
+        return new PhysicalEntity(
+                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of("site"))));
     }
 
     private void apply(ChangeSet changes) {

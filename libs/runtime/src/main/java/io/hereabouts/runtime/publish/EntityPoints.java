@@ -68,8 +68,7 @@ public final class EntityPoints {
     }
 
     /**
-     * Creates an empty table for the {@link MarkerPoint} of each entity whose id has a prefix. If the world model is in
-     * PostGIS, the table has no lines and areas, because Kafka does not have their geometries.
+     * Creates an empty table for the {@link MarkerPoint} of each entity whose id has a prefix.
      *
      * @param memory the heap in bytes, beyond which further entities have no point
      * @param onChange receives the id of an entity that has been changed or deleted, on the reader's thread
@@ -142,7 +141,8 @@ public final class EntityPoints {
     private @Nullable Location point(String id, byte[] value) {
         try {
             Entity entity = Framing.decode(value, Entity.class);
-            List<Double> point = entity.getPoint();
+            List<Double> point =
+                    markerPrefix != null && entity.getPoint().isEmpty() ? entity.getMarker() : entity.getPoint();
             if (markerPrefix != null && point.isEmpty() && entity.getGeometry() != null) {
                 PhysicalEntity shape = EntityRecords.fromRecord(id, entity);
                 Point marker = shape.hasGeometry() ? MarkerPoint.of(shape.geometry()) : null;

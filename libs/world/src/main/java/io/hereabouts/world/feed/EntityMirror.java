@@ -41,7 +41,7 @@ public final class EntityMirror implements EntityReplica {
      * The numbers of records that a reconciliation has written.
      *
      * @param upserted the number of entities that were missing from the Kafka topic, or had different categories or a
-     *     different point
+     *     different geometry
      * @param deleted the number of entities that are no longer in the world model
      */
     public record Difference(long upserted, long deleted) {}
@@ -76,8 +76,9 @@ public final class EntityMirror implements EntityReplica {
     }
 
     @Override
-    public void upsert(EntityId id, SortedSet<Category> categories, List<Double> point) {
-        writer.upsert(id, categories, point);
+    public void upsert(
+            EntityId id, SortedSet<Category> categories, List<Double> point, List<Double> marker, String digest) {
+        writer.upsert(id, categories, point, marker, digest);
         upserted++;
     }
 
@@ -91,16 +92,20 @@ public final class EntityMirror implements EntityReplica {
 
         String id = new String(record.key(), StandardCharsets.UTF_8);
         if (record.value() == null) {
-            records.add(id, null, List.of());
+            records.add(id, null, List.of(), "");
             return;
         }
         // A record with a full geometry, or an undecodable record, is reported without categories. It then differs from
         // the world model and is rewritten.
         try {
             Entity entity = Framing.decode(record.value(), Entity.class);
-            records.add(id, entity.getGeometry() == null ? entity.getCategories() : List.of(), entity.getPoint());
+            records.add(
+                    id,
+                    entity.getGeometry() == null ? entity.getCategories() : List.of(),
+                    entity.getPoint(),
+                    entity.getGeometryDigest());
         } catch (UndecodableException e) {
-            records.add(id, List.of(), List.of());
+            records.add(id, List.of(), List.of(), "");
         }
     }
 }

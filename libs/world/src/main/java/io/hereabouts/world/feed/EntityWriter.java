@@ -50,14 +50,13 @@ final class EntityWriter implements AutoCloseable {
     }
 
     /**
-     * Sends a record that adds or replaces an entity.
+     * Sends a record that adds or replaces an entity. The arguments are those of {@link EntityMirror#upsert}.
      *
-     * @param point longitude and latitude, or an empty list if the entity is not a point
      * @throws KafkaException if this record or an earlier record could not be written
      */
-    void upsert(EntityId id, SortedSet<Category> categories, List<Double> point) {
+    void upsert(EntityId id, SortedSet<Category> categories, List<Double> point, List<Double> marker, String digest) {
         Entity record =
-                new Entity(worldVersion, categories.stream().map(Category::path).toList(), null, point);
+                new Entity(worldVersion, categories.stream().map(Category::path).toList(), null, point, marker, digest);
         send(id, Framing.encode(record));
     }
 

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A copy of the ids, categories and points of the world model's entities outside the database, for example in a Kafka
  * topic. {@link PostgisWorld#reconcile} reads the copy, and then corrects every difference from the world model. A
- * point is a list of longitude and latitude. The list is empty for any other geometry.
+ * point is a list of longitude and latitude. The list is empty for any other geometry, which has a marker instead: the
+ * longitude and latitude of its {@link io.hereabouts.model.geometry.MarkerPoint}. The database cannot compute a marker,
+ * so the replica also stores a digest of the geometry, by which the database recognizes that the marker is out of date.
+ * The marker and the digest of a point are empty.
  */
 public interface EntityReplica {
 
@@ -22,7 +25,7 @@ public interface EntityReplica {
          *
          * @param categories the entity's category paths in sorted order, or null if the record deletes the entity
          */
-        void add(String id, @Nullable List<String> categories, List<Double> point);
+        void add(String id, @Nullable List<String> categories, List<Double> point, String digest);
     }
 
     /**
@@ -33,9 +36,9 @@ public interface EntityReplica {
 
     /**
      * Adds or replaces an entity in the replica. Called if the entity is missing there, or has different categories or
-     * a different point.
+     * a different point or digest.
      */
-    void upsert(EntityId id, SortedSet<Category> categories, List<Double> point);
+    void upsert(EntityId id, SortedSet<Category> categories, List<Double> point, List<Double> marker, String digest);
 
     /** Deletes an entity from the replica. Called if the entity is not in the world model. */
     void delete(EntityId id);

@@ -1,6 +1,7 @@
 package io.hereabouts.world.postgis;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geometry.MarkerPoint;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Point;
 
 /**
  * The procedure that reconciles an {@link EntityReplica} with the world model. It copies the replica to a temporary
@@ -21,23 +23,30 @@ final class ReplicaReconciler implements EntityReplica.Records {
     private static final int RECORDS_PER_STATEMENT = 10_000;
     private static final int FETCH = 1000;
     private static final String TABLE =
-            "CREATE TEMPORARY TABLE copied (place bigint, id text COLLATE \"C\", categories text, point float8[])"
-                    + " ON COMMIT DROP";
-    private static final String INSERT = "INSERT INTO pg_temp.copied SELECT ? + place, id, categories, point::float8[]"
-            + " FROM unnest(?::text[], ?::text[], ?::text[]) WITH ORDINALITY AS records (id, categories, point, place)";
-    private static final String DIFFERENCES =
-            "SELECT e.id, e.categories, copy.id, copy.categories, e.point, e.point = copy.point"
-                    + " FROM (SELECT id, categories, CASE WHEN GeometryType(geom) = 'POINT'"
-                    + " THEN ARRAY[ST_X(geom), ST_Y(geom)] ELSE '{}' END AS point FROM hereabouts.entity) e FULL JOIN"
-                    + " (SELECT DISTINCT ON (id) id, categories, point FROM pg_temp.copied"
-                    + " ORDER BY id, place DESC) copy"
-                    + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories"
-                    + " OR e.point <> copy.point";
+            "CREATE TEMPORARY TABLE copied (place bigint, id text COLLATE \"C\", categories text, point float8[],"
+                    + " digest text) ON COMMIT DROP";
+    private static final String INSERT = "INSERT INTO pg_temp.copied SELECT ? + place, id, categories, point::float8[],"
+            + " digest FROM unnest(?::text[], ?::text[], ?::text[], ?::text[])"
+            + " WITH ORDINALITY AS records (id, categories, point, digest, place)";
+    private static final String DIFFERENCES = "SELECT e.id, e.categories, copy.id, copy.categories, e.point,"
+            + " e.point = copy.point AND e.digest = copy.digest, e.digest,"
+            // A subquery keeps the geometries of unchanged entities out of the join.
+            + " (SELECT ST_AsBinary(geom) FROM hereabouts.entity WHERE id = e.id AND e.digest <> '')"
+            + " FROM (SELECT id, categories, CASE WHEN GeometryType(geom) = 'POINT'"
+            + " THEN ARRAY[ST_X(geom), ST_Y(geom)] ELSE '{}' END AS point,"
+            + " CASE WHEN GeometryType(geom) = 'POINT' THEN ''"
+            + " ELSE encode(substr(sha256(ST_AsBinary(geom, 'NDR')), 1, 9), 'base64') END AS digest"
+            + " FROM hereabouts.entity) e FULL JOIN"
+            + " (SELECT DISTINCT ON (id) id, categories, point, digest FROM pg_temp.copied"
+            + " ORDER BY id, place DESC) copy"
+            + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories"
+            + " OR e.point <> copy.point OR e.digest <> copy.digest";
 
     private final Connection connection;
     private final List<String> ids = new ArrayList<>();
     private final List<@Nullable String> categories = new ArrayList<>();
     private final List<String> points = new ArrayList<>();
+    private final List<String> digests = new ArrayList<>();
     private long written;
 
     ReplicaReconciler(Connection connection) {
@@ -93,14 +102,21 @@ final class ReplicaReconciler implements EntityReplica.Records {
                         .map(c -> c.path())
                         .collect(Collectors.joining("\n"))
                         .equals(row.getString(4))) {
+            byte[] wkb = row.getBytes(8);
+            Point marker = wkb == null ? null : MarkerPoint.of(Wkb.read(wkb));
             replica.upsert(
-                    EntityId.of(id), paths, List.of((Double[]) row.getArray(5).getArray()));
+                    EntityId.of(id),
+                    paths,
+                    List.of((Double[]) row.getArray(5).getArray()),
+                    marker == null ? List.of() : List.of(marker.getX(), marker.getY()),
+                    row.getString(7));
         }
     }
 
     @Override
-    public void add(String id, @Nullable List<String> paths, List<Double> point) {
+    public void add(String id, @Nullable List<String> paths, List<Double> point, String digest) {
         ids.add(id);
+        digests.add(digest);
         points.add(point.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}")));
         categories.add(paths == null ? null : String.join("\n", paths));
         if (ids.size() == RECORDS_PER_STATEMENT) {
@@ -118,11 +134,13 @@ final class ReplicaReconciler implements EntityReplica.Records {
             statement.setArray(2, connection.createArrayOf("text", ids.toArray()));
             statement.setArray(3, connection.createArrayOf("text", categories.toArray()));
             statement.setArray(4, connection.createArrayOf("text", points.toArray()));
+            statement.setArray(5, connection.createArrayOf("text", digests.toArray()));
             statement.executeUpdate();
         }
         written += ids.size();
         ids.clear();
         points.clear();
+        digests.clear();
         categories.clear();
     }
 }
