@@ -45,6 +45,11 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
         return time < sameClock || MessageTime.isAhead(timeOf(last), time);
     }
 
+    /** Returns whether the message has a device time, and is newer than all tested messages on its topic name. */
+    boolean isNewest() {
+        return hasDeviceTime && time > lastTime();
+    }
+
     /**
      * Returns the time of the last message on the current topic name, or {@link Gaps#NO_MESSAGE}. If the topic name may
      * have been evicted, the result is the message's own time, so that no gap opens for duplicates to fall into.
@@ -57,7 +62,7 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
         return timeOf(last);
     }
 
-    private static long timeOf(AlarmTopic topic) {
+    static long timeOf(AlarmTopic topic) {
         return Math.max(topic.getDeviceTime(), topic.getArrivalTime());
     }
 

@@ -147,12 +147,23 @@ public final class EntityAlarms {
             if (matches || !trackOf(alarm).getAlarms().isEmpty()) {
                 AlarmTopics topics = topicsOf(trackOf(alarm), report);
                 boolean isLate = matches && !report.isWill() && topics.isLate();
-                boolean mayTest = matches && !isLate && !predatesLeaving(alarm.rule(), report, topics);
-                applyCurrent(alarm, message, topics, mayTest, isLatestFix);
+                boolean waits = matches && !report.isWill() && awaitsPosition(alarm.rule(), topics);
+                boolean mayTest = matches && !isLate && !waits && !predatesLeaving(alarm.rule(), report, topics);
+                applyCurrent(alarm, message, topics, where.now(alarm.rule()), mayTest, isLatestFix);
+                isInGap |= waits && where.late().reserveGap(topics.time(), report.appendedAt());
                 isInGap |= isLate && reserveGap(trackOf(alarm), topics, report.appendedAt());
             }
         }
         return isInGap;
+    }
+
+    /** Returns whether a message is the newest on its topic name, but late fixes can still change its position. */
+    private boolean awaitsPosition(AlarmRule rule, AlarmTopics topics) {
+        return isOutsideFixed(rule) && topics.isNewest() && where.late().awaitsFixesAt(topics.time());
+    }
+
+    private boolean isOutsideFixed(AlarmRule rule) {
+        return rule.outside() != null && rules.collections().containsKey(rule.outside());
     }
 
     /**
@@ -200,18 +211,72 @@ public final class EntityAlarms {
 
     /** Tests a late message in its gaps. The messages of a buffer must be passed oldest first. */
     public void applyLate(MessageContent message) {
+        Report report = message.report();
+        StateFix fix = fixOf(report);
         for (Alarm alarm : byName.values()) {
-            if (alarm.rule().topic().matches(message.report().topic())) {
-                applyLate(alarm, message, topicsOf(trackOf(alarm), message.report()));
+            AlarmRule rule = alarm.rule();
+            if (report.isForAlarms() && rule.topic().matches(report.topic())) {
+                AlarmTopics topics = topicsOf(trackOf(alarm), report);
+                if (isOutsideFixed(rule) && topics.isNewest()) {
+                    Place place = where.earlier(rule, topics.time(), fix);
+                    advance(alarm, topics.time(), place);
+                    if (!place.isElsewhere()) {
+                        applyCurrent(alarm, message, topics, place, /* mayTest= */ true, /* isLatestFix= */ false);
+                    }
+                } else {
+                    applyLate(alarm, message, topics, /* matches= */ true);
+                }
+            }
+            if (fix != null && isOutsideFixed(rule)) {
+                applyLateFix(alarm, message, fix);
             }
         }
     }
 
+    /** Clears an alarm with {@code outside}, in its gap or at present, if a late fix lies in a geofence. */
+    private void applyLateFix(Alarm alarm, MessageContent message, StateFix fix) {
+        long time = fix.getTime();
+        Place place = where.earlier(alarm.rule(), time, fix);
+        AlarmTrack track = trackOf(alarm);
+        AlarmGap gap = GAPS.at(track.getGaps(), time, each -> each.getBefore().stream()
+                .anyMatch(open -> open.getHolders().contains(each.getTopic())));
+        if (gap != null && place.isElsewhere()) {
+            var topics = new AlarmTopics(track.getTopics(), gap.getTopic(), time, /* hasDeviceTime= */ true);
+            applyLate(alarm, message, topics, /* matches= */ false);
+        }
+        advance(alarm, time, place);
+    }
+
+    /** Applies a past time and its place to the present alarm, unless a newer message has called for that alarm. */
+    private void advance(Alarm alarm, long time, Place place) {
+        AlarmTrack track = trackOf(alarm);
+        if (time >= lastHeld(track)) {
+            OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), live(time, place, events));
+            open.raiseOverdue(alarm.rule());
+            closeObsolete(track.getRule(), open, place, LEFT, null);
+            update(track, open, track.getGaps());
+        }
+    }
+
+    /** Returns the time of the last message that has called for an open alarm; {@link Uptime#NEVER} if none has. */
+    private static long lastHeld(AlarmTrack track) {
+        return track.getTopics().stream()
+                .filter(topic -> track.getAlarms().stream()
+                        .anyMatch(open -> open.getHolders().contains(topic.getHash())))
+                .mapToLong(AlarmTopics::timeOf)
+                .max()
+                .orElse(Uptime.NEVER);
+    }
+
     /** Clears the alarms at the geofences that a message has left, and tests the message if {@code mayTest} is true. */
     private void applyCurrent(
-            Alarm alarm, MessageContent message, AlarmTopics topics, boolean mayTest, boolean isLatestFix) {
+            Alarm alarm,
+            MessageContent message,
+            AlarmTopics topics,
+            Place place,
+            boolean mayTest,
+            boolean isLatestFix) {
         AlarmTrack track = trackOf(alarm);
-        Place place = where.now(alarm.rule());
         int firstEvent = events.size();
         OpenAlarms open = new OpenAlarms(track.getRule(), track.getAlarms(), live(topics.time(), place, events));
         closeObsolete(track.getRule(), open, place, LEFT, mayTest ? message : null);
@@ -235,7 +300,7 @@ public final class EntityAlarms {
     }
 
     /** Tests a late message against the alarms at the start of its gap. */
-    private void applyLate(Alarm alarm, MessageContent message, AlarmTopics topics) {
+    private void applyLate(Alarm alarm, MessageContent message, AlarmTopics topics, boolean matches) {
         long time = topics.time();
         AlarmGap gap = gapOf(trackOf(alarm), topics);
         if (gap == null) {
@@ -245,7 +310,7 @@ public final class EntityAlarms {
         List<TrackerEvent> caused = new ArrayList<>();
         OpenAlarms open = new OpenAlarms(alarm.rule().name(), gap.getBefore(), live(time, place, caused));
         open.raiseOverdue(alarm.rule());
-        closeObsolete(alarm.rule().name(), open, place, LEFT, message);
+        closeObsolete(alarm.rule().name(), open, place, LEFT, matches ? message : null);
         if (!place.isElsewhere()
                 && !test(alarm, open, message, topics, place, /* isLatestFix= */ false)
                 && !open.hasChanged()) {
@@ -290,7 +355,15 @@ public final class EntityAlarms {
 
     /** Ends a batch of calls of {@link #applyLate}, before its events are published. */
     public void endLateBatch() {
-        byName.values().forEach(alarm -> replaceGaps(alarm, gap -> !GAPS.isSettled(gap), this::join));
+        for (Alarm alarm : byName.values()) {
+            replaceGaps(alarm, gap -> !GAPS.isSettled(gap), this::join);
+            long held = lastHeld(trackOf(alarm));
+            if (isOutsideFixed(alarm.rule()) && held != Uptime.NEVER) {
+                for (long time : where.late().timesFrom(held)) {
+                    advance(alarm, time, where.earlier(alarm.rule(), time, null));
+                }
+            }
+        }
     }
 
     /**

@@ -225,7 +225,7 @@ public final class EntityTrack {
 
     private void holdIfLate(Report report, @Nullable Fix lateFix, boolean isLateForAlarms) {
         StateFix fix = lateFix == null ? null : GeofenceVisits.stateAfter(null, lateFix);
-        if ((fix != null && late.reserveGap(fix, report.appendedAt())) || isLateForAlarms) {
+        if ((fix != null && late.reserveGap(fix.getTime(), report.appendedAt())) || isLateForAlarms) {
             if (late.hasCrowdedGaps() || alarms.hasCrowdedGaps()) {
                 applyLateMessages();
             }
@@ -248,9 +248,7 @@ public final class EntityTrack {
                 late.applyLate(report.fix(), report.topic());
                 addPayloadFields(Math.min(firstEvent, events.size()), content);
             }
-            if (report.isForAlarms()) {
-                alarms.applyLate(content);
-            }
+            alarms.applyLate(content);
             return events.size() < MAX_LATE_EVENTS;
         });
         late.endLateBatch();

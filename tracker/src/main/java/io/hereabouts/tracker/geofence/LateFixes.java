@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,9 +74,9 @@ public final class LateFixes {
         return true;
     }
 
-    /** Keeps the gap of a late fix until it is settled. Returns false if the fix lies in no gap. */
-    public boolean reserveGap(StateFix late, long appendedAt) {
-        TripGap gap = GAPS.at(gaps, late.getTime(), any -> true);
+    /** Keeps the gap of a late message until it is settled. Returns false if the time lies in no gap. */
+    public boolean reserveGap(long time, long appendedAt) {
+        TripGap gap = GAPS.at(gaps, time, any -> true);
         if (gap != null) {
             gaps.set(gaps.indexOf(gap), with(gap, Gaps.unsettled(gap.getBounds(), appendedAt), gap.getTracks()));
         }
@@ -240,6 +241,19 @@ public final class LateFixes {
     /** Returns whether a time lies in a gap, or is not before the last fix. */
     public boolean knowsVisitsAt(long time) {
         return live.fix() == null || time >= live.fix().getTime() || GAPS.at(gaps, time + 1, any -> true) != null;
+    }
+
+    /** Returns whether a time lies in a long gap, for which late fixes may still arrive. */
+    public boolean awaitsFixesAt(long time) {
+        return GAPS.at(gaps, time, GAPS::isLong) != null;
+    }
+
+    /** Returns a time and, in ascending order, the times of the fixes after it that end a gap. */
+    public long[] timesFrom(long time) {
+        LongStream ends = gaps.stream().mapToLong(gap -> gap.getBounds().getUntil());
+        return LongStream.concat(
+                        LongStream.of(time), ends.filter(end -> end > time).sorted())
+                .toArray();
     }
 
     /** Returns the tracks with the entity's visits at a time, as far as they are still known. */

@@ -137,6 +137,11 @@ public record Gaps<G>(Function<G, Gap> bounds) {
         return bounds.apply(gap).getTimerStart() == SETTLED;
     }
 
+    /** Returns whether a gap is so long that the messages in successive gaps cannot keep each other waiting. */
+    public boolean isLong(G gap) {
+        return lengthOf(gap) >= 3 * SETTLE_MILLIS;
+    }
+
     /** Returns whether so many gaps are not settled that new ones could soon find no room. */
     public boolean isCrowded(List<G> gaps) {
         return gaps.stream().filter(gap -> !isSettled(gap)).count() > MAX_GAPS / 2;

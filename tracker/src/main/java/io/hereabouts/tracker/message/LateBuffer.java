@@ -100,7 +100,8 @@ public final class LateBuffer {
 
     /** Removes the messages oldest first, and passes each to {@code apply}, until that returns false. */
     public void drain(Predicate<Report> apply) {
-        messages.sort(Comparator.comparingLong(LateMessage::getTime));
+        // A position also applies to the values that other messages report for the same time.
+        messages.sort(Comparator.comparingLong(LateMessage::getTime).thenComparing(each -> each.getFix() == null));
         int drained = 0;
         for (boolean continues = true; continues && drained < messages.size(); drained++) {
             continues = apply.test(reportOf(messages.get(drained)));

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -351,6 +352,81 @@ class MixedMessagesTest {
     private void driveTo(int minute, double lon) {
         tracker.pass(Duration.ofMillis(Math.max(0, at(minute) - tracker.now())));
         tracker.publish("box/7", dated(tracker.fix(lon, 52.5), at(minute)));
+    }
+
+    /** Sends messages such as {@code in 5} (a position in the depot at minute 5) and {@code warm 6} (a reading). */
+    private void sendAll(List<String> messages) {
+        for (String message : messages) {
+            int minute = Integer.parseInt(message.split(" ")[1]);
+            switch (message.split(" ")[0]) {
+                case "in" -> driveTo(minute, 13.4);
+                case "out" -> driveTo(minute, 13.5);
+                case "warm" -> send(minute, "rear", 15);
+                default -> send(minute, "rear", 4);
+            }
+        }
+    }
+
+    private List<String> alarmEvents() throws Exception {
+        return events().stream()
+                .filter(event -> event.contains("raised") || event.contains("cleared"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    in 0, out 20, warm 15, out 10                  | raised 15
+                    in 0, out 20, out 10, warm 15                  | raised 15
+                    in 0, out 20, warm 10, out 10                  | raised 10
+                    out 0, out 20, warm 15, in 10                  |
+                    out 0, in 20, warm 15                          | raised 15, cleared 20
+                    out 0, in 20, warm 15, out 21                  | raised 15, cleared 20
+                    out 0, warm 1, out 20, out 12, in 10           | raised 1, cleared 10
+                    out 0, warm 15, out 20, in 10                  | raised 15, cleared 15
+                    out 0, warm 15, out 20, in 10, out 12          | raised 15
+                    in 0, out 20, warm 15, out 10, cool 16, cool 20 | late raised 15, late cleared 16
+                    out 0, out 20, cool 20, out 12, in 10, warm 5  | late raised 5, late cleared 10
+                    out 0, warm 1, out 20, warm 20, out 12, in 10  | raised 1, late cleared 10, late raised 20
+                    """)
+    void shouldTestAnAlarmOutsideAtThePositionsOfABuffer(String messages, @Nullable String expected) throws Exception {
+        watchOutsideTheDepot();
+
+        sendAll(List.of(messages.split(", ")));
+
+        assertThat(String.join(", ", alarmEvents())).isEqualTo(expected == null ? "" : expected);
+        assertThat(raised()).hasSize(expected != null && expected.matches(".*raised \\d+") ? 1 : 0);
+    }
+
+    @Test
+    void shouldRaiseAnAlarmOutsideAlikeForEachOrderOfABuffer() throws Exception {
+        watchOutsideTheDepot();
+        Random random = new Random(1);
+        boolean isInside = true;
+        boolean isRaised = false;
+        sendAll(List.of("in 0"));
+        for (int start = 0; start < 300; start += 15) {
+            List<String> buffer = new ArrayList<>();
+            List<String> expected = new ArrayList<>();
+            for (int minute = start + 1; minute < start + 15; minute++) {
+                boolean isFix = random.nextBoolean();
+                boolean isWarm = random.nextInt(3) > 0;
+                isInside = isFix ? random.nextInt(3) == 0 : isInside;
+                buffer.add((isFix ? (isInside ? "in " : "out ") : (isWarm ? "warm " : "cool ")) + minute);
+                if (isRaised != (!isInside && (isFix ? isRaised : isWarm))) {
+                    isRaised = !isRaised;
+                    expected.add((isRaised ? "raised " : "cleared ") + minute);
+                }
+            }
+            driveTo(start + 15, 13.5);
+            isInside = false;
+            Collections.shuffle(buffer, random);
+            sendAll(buffer);
+
+            assertThat(alarmEvents()).as("%s", buffer).isEqualTo(expected);
+        }
     }
 
     @Test
