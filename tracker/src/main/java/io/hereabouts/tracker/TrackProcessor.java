@@ -318,8 +318,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             track.updateContributions(clock.latest().before(timersUntil()));
         }
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
-        if (!store.put(entity, state, stored == null) && !store.put(entity, withoutGaps(state), stored == null)) {
-            return false;
+        if (!store.put(entity, state, stored == null)) {
+            track.endUploadEarly();
+            state = track.toRecord(state.getWrittenAt(), state.getWritten());
+            if (!store.put(entity, state, stored == null) && !putWithoutGaps(entity, state, stored == null)) {
+                return false;
+            }
         }
         writeEvents(entity, track.events());
         track.contributionRecords().forEach((key, value) -> forward(TrackerTopology.CONTRIBUTIONS, key, value));
@@ -335,14 +339,23 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         return true;
     }
 
-    /** Returns a smaller state. Each gap copies the visits, and the present matters more than late messages. */
-    private static TrackedEntity withoutGaps(TrackedEntity state) {
+    /** Stores a smaller state. Each gap copies the visits, and the present matters more than late messages. */
+    private boolean putWithoutGaps(String entity, TrackedEntity state, boolean isNew) {
         TrackedEntity.Builder copy =
                 TrackedEntity.newBuilder(state).setTripGaps(List.of()).setLateMessages(List.of());
         copy.getAlarmTracks()
                 .replaceAll(
                         track -> AlarmTrack.newBuilder(track).setGaps(List.of()).build());
-        return copy.build();
+        boolean fits = store.put(entity, copy.build(), isNew);
+        if (fits && !state.getLateMessages().isEmpty()) {
+            // Only so many events are computed at once, so some messages can still be waiting.
+            LOG.warn(
+                    "{} late messages of {} cause no events: {}",
+                    state.getLateMessages().size(),
+                    entity,
+                    TOO_LARGE);
+        }
+        return fits;
     }
 
     private void writeEvents(String entity, List<TrackerEvent> events) {

@@ -268,6 +268,11 @@ public final class EntityTrack {
         }
     }
 
+    /** Applies the late messages and settles their gaps, without waiting for the end of the upload. */
+    public void endUploadEarly() {
+        endUpload(new Uptime(List.of(), Uptime.NEVER - 1));
+    }
+
     private long endOfUpload(Uptime uptime) {
         return buffer.isEmpty()
                 ? Math.min(late.nextSettling(uptime), alarms.nextSettling(uptime))

@@ -246,6 +246,26 @@ class LateFixesTest {
     }
 
     @Test
+    void shouldApplyTheWaitingFixesBeforeItGivesUpTheGaps() throws Exception {
+        tracker.useRules(RULES.formatted("properties: [tier]"));
+        Map<String, String> large = Map.of("tier", "x".repeat(16_000));
+        tracker.change(ChangeSet.upsert(IntStream.range(0, 30)
+                .mapToObj(i -> site("port/x" + i, "POINT (1 52.5)", large))
+                .toList()));
+        fix(0, SEA);
+        fix(20, 1);
+        fix(5, A);
+
+        // The gap before this fix copies the 30 visits, which makes the state too large.
+        tracker.publish("ship", dated(tracker.fix(1, 52.5), at(20) + 6_000));
+
+        assertThat(events())
+                .filteredOn(event -> event.startsWith("late"))
+                .containsExactly("late enter port/a 5", "late exit port/a 20");
+        assertThat(tracker.deadLetterReasons()).isEmpty();
+    }
+
+    @Test
     void shouldReportNothingForDuplicates() throws Exception {
         tracker.useRules(RULES.formatted("detect: 'enter,exit,inside'"));
         fix(0, SEA);
