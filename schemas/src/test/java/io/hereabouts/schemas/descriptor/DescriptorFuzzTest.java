@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,13 @@ class DescriptorFuzzTest {
         long seed = new Random().nextLong();
         System.out.println("DescriptorFuzzTest random seed " + seed);
         fuzz(seed, 1_000);
+    }
+
+    /** Loading the compiler of expressions can take a second, which is not the cost of any text. */
+    @BeforeEach
+    void loadClasses() throws InvalidDescriptorException {
+        parser.parse(
+                "{\"stages\":[{\"references\":[\"zone/1\"],\"categories\":[\"zone\"],\"where\":{\"relation\":\"intersects\"},\"filter\":\"id != 'a'\"}]}");
     }
 
     private void fuzz(long seed, int count) {
