@@ -7,6 +7,7 @@ import io.hereabouts.connectors.replay.BadLineException.Kind;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
@@ -27,6 +28,7 @@ public final class RecordMapper {
     private static final String PUBLISHER = "hereabouts-source";
 
     private final RowMapping mapping;
+    private final UserPropertyNames names;
     private final JsonParser parser = new JsonParser();
     private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
     private final Map<Integer, RowMapper> byPartition = new HashMap<>();
@@ -46,7 +48,8 @@ public final class RecordMapper {
     public record Result(List<Mapped> publications, @Nullable BadLineException problem) {}
 
     /** Creates a mapper with a mapping from {@link RowMapping#parseForRecords}. */
-    public RecordMapper(RowMapping mapping) {
+    public RecordMapper(RowMapping mapping, UserPropertyNames names) {
+        this.names = names;
         this.mapping = mapping;
     }
 
@@ -66,7 +69,9 @@ public final class RecordMapper {
             List<Mapped> publications = result.readings.stream()
                     .filter(each -> !each.hasEnded(now))
                     .map(each -> new Mapped(
-                            each.entity(), each.publication(mapping, PUBLISHER, properties, now), each.isNoFix()))
+                            each.entity(),
+                            each.publication(mapping, PUBLISHER, properties, names, now),
+                            each.isNoFix()))
                     .toList();
             return new Result(publications, result.problem);
         } catch (BadLineException e) {

@@ -168,6 +168,7 @@ public final class Replay {
                     config.mapping(),
                     PUBLISHER,
                     List.of(ReplayedProperty.mark(config.names())),
+                    config.names(),
                     System.currentTimeMillis());
             if (r.isNoFix()) {
                 sink.sendWithoutFix(r.entity(), publication);

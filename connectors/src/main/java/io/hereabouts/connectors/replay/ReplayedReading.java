@@ -7,11 +7,13 @@ import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,12 @@ record ReplayedReading(
     }
 
     /** @param now the time from which the Message Expiry Interval counts, in milliseconds since 1970 */
-    Publication publication(RowMapping mapping, String publisher, List<UserProperty> properties, long now) {
+    Publication publication(
+            RowMapping mapping, String publisher, List<UserProperty> properties, UserPropertyNames names, long now) {
+        List<UserProperty> all = geofence == null
+                ? properties
+                : Stream.concat(properties.stream(), Stream.of(new UserProperty(names.geofence(), geofence)))
+                        .toList();
         return new Publication(
                 topic.value(),
                 location == null || location.isNoFix()
@@ -67,7 +74,7 @@ record ReplayedReading(
                 "application/json",
                 null,
                 null,
-                properties,
+                all,
                 ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
     }
 

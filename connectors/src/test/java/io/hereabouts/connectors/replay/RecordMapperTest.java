@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -41,6 +43,7 @@ class RecordMapperTest {
 
         assertThat(publication.getRetain()).isTrue();
         assertThat(publication.getGeofence()).isEqualTo("CIRCLE (13 52, 9)");
+        assertThat(publication.getUserProperties()).containsOnlyOnce(new UserProperty("geofence", "CIRCLE (13 52, 9)"));
         assertThat(publication.getMessageExpiryInterval()).isBetween(3_000L, 3_600L);
         assertThat(publication.getEventTime()).isEqualTo(1_234);
         assertThatThrownBy(() -> map(mapping, 0, 0, null, value.formatted("AROUND (9)", end)))
@@ -48,7 +51,7 @@ class RecordMapperTest {
         assertThatThrownBy(() -> map(mapping, 0, 0, null, value.formatted("ENTITY (a)", end)))
                 .hasMessageStartingWith("geofence: cannot name an entity");
         byte[] ended = value.formatted("CIRCLE (13 52, 9)", Instant.EPOCH).getBytes(StandardCharsets.UTF_8);
-        assertThat(new RecordMapper(RowMapping.parseForRecords(mapping))
+        assertThat(new RecordMapper(RowMapping.parseForRecords(mapping), UserPropertyNames.DEFAULT)
                         .map(
                                 new ConsumerRecord<>(
                                         "in",
@@ -153,7 +156,8 @@ class RecordMapperTest {
                 value,
                 new RecordHeaders(),
                 Optional.empty());
-        var result = new RecordMapper(RowMapping.parseForRecords(mapping)).map(record, value, List.of());
+        var result = new RecordMapper(RowMapping.parseForRecords(mapping), UserPropertyNames.DEFAULT)
+                .map(record, value, List.of());
         BadLineException problem = result.problem();
         if (problem != null) {
             throw problem;

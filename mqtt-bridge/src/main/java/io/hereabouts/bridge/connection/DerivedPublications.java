@@ -64,8 +64,7 @@ final class DerivedPublications {
                 .sum();
         Derivation derivation;
         try {
-            boolean clears = message.retain() && !message.payload().hasRemaining();
-            derivation = quota.applyRule(message, () -> clears ? rule.clear() : rule.derive(propertyBytes));
+            derivation = quota.applyRule(message, () -> derive(message, rule, propertyBytes));
         } catch (RefusedException e) {
             return List.of(new PreparedRecord(0, /* isReplayed= */ false, () -> giveUp(original, e.getMessage())));
         }
@@ -81,6 +80,13 @@ final class DerivedPublications {
                         isReplayed,
                         () -> write(original, one)))
                 .toList();
+    }
+
+    private static Derivation derive(ApplicationMessage message, PublishRule.Match rule, int propertyBytes) {
+        if (!message.retain()) {
+            return rule.derive(propertyBytes);
+        }
+        return message.payload().hasRemaining() ? rule.deriveRetained(propertyBytes) : rule.clear();
     }
 
     /** A message from which publications are derived, with its connection and its rule. */

@@ -240,6 +240,12 @@ final class PublishHandler implements PublishIntake {
             ApplicationMessage message, Metadata metadata, PublishRule.Match rule) throws RefusedException {
         Authorized authorized = reader.authorize(client, message, metadata);
         String key = authorized.key();
+        boolean hasEnded =
+                !message.payload().hasRemaining() && metadata.expires().isPresent();
+        if (hasEnded && !publishing.clearing().isRetained(new RetainedKey(message.topic(), key))) {
+            // A feed can list an ended item for a long time, and only its first appearance clears anything.
+            return DONE;
+        }
         return place(
                 authorized,
                 rule,

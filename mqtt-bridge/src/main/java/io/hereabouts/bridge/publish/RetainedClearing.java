@@ -226,6 +226,12 @@ public final class RetainedClearing {
                 .limit(limit);
     }
 
+    /** Returns whether a message is retained under the key, or is being written, as far as this edge knows. */
+    public boolean isRetained(RetainedKey key) {
+        return !isBeingCleared(key)
+                && (recent.containsKey(key) || sink.retainedKeys().contains(key));
+    }
+
     private boolean isBeingCleared(RetainedKey key) {
         Change change = recent.get(key);
         return change != null && change.place() == null;

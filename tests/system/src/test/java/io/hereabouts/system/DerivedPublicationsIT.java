@@ -15,6 +15,7 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.Command;
@@ -68,6 +69,7 @@ class DerivedPublicationsIT {
                 location: {lon: item.lon, lat: item.lat}
                 time: item.t
                 fields: {t: item.t}
+              - {topic: 'air/works', each: payload, to: 'readings/{item.id}', entity: 'air/{item.id}', expires: item.end}
               - {topic: 'air/{id}', to: 'readings/{id}', entity: 'air/{id}', fields: {pm10: double(text)}}
               - {topic: 'readings/ice', entity: air/ice, geofence: '{/area}', expires: /end}
               - {topic: 'readings/large', entity: '{payload.id}'}
@@ -163,6 +165,24 @@ class DerivedPublicationsIT {
         awaitPayloads(inside, current);
         assertThat(inside.received().element().getMessageExpiryInterval().orElseThrow())
                 .isBetween(3_000L, 3_600L);
+    }
+
+    @Test
+    void shouldClearARetainedItemOnceWhenItsFeedSaysThatItHasEnded() {
+        MqttTestClient subscriber = subscriber("readings/w1");
+        MqttTestClient feed = client();
+        String current = "{\"id\":\"w1\",\"end\":\"" + Instant.now().plusSeconds(3_600) + "\"}";
+        String ended = "{\"id\":\"w1\",\"end\":\"" + Instant.EPOCH + "\"}";
+
+        for (String item : List.of(ended, current, ended, current)) {
+            feed.blocking()
+                    .publish(MqttPackets.message("air/works", QOS_1, "[" + item + "]")
+                            .extend()
+                            .retain(true)
+                            .build());
+        }
+
+        awaitPayloads(subscriber, current, "", current);
     }
 
     @Test

@@ -215,9 +215,6 @@ public final class MqttPublicationSink implements PublicationSink {
         if (at != null) {
             properties = properties.add(names.location(), new Location(at.getLon(), at.getLat()).toString());
         }
-        if (publication.getGeofence() != null) {
-            properties = properties.add(names.geofence(), publication.getGeofence());
-        }
         var publish = Mqtt5Publish.builder()
                 .topic(publication.getTopic())
                 .qos(MqttQos.AT_LEAST_ONCE)

@@ -59,7 +59,7 @@ final class SourceRecords {
         this.names = names;
         this.isReplayed = config.isReplayed();
         this.decoder = new ValueDecoder(config.registry());
-        this.mapper = new RecordMapper(config.mapping());
+        this.mapper = new RecordMapper(config.mapping(), names);
     }
 
     /**

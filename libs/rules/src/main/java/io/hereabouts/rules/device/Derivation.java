@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +48,34 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
     /** Leaves out the publications that have ended at this time, in milliseconds since 1970. That is no problem. */
     Derivation withoutEnded(long now) {
         return new Derivation(
+                publications.stream().filter(one -> !hasEnded(one, now)).toList(), problems);
+    }
+
+    /** Replaces each publication that has ended with an empty one, which has only its entity and its end. */
+    Derivation clearingEnded(long now) {
+        UnaryOperator<Derived> emptied = one -> new Derived(
+                one.index(),
+                one.topic(),
+                ByteBuffer.allocate(0),
+                new Metadata(
+                        one.metadata().entity(),
+                        null,
+                        OptionalLong.empty(),
+                        null,
+                        one.metadata().expires(),
+                        false,
+                        false,
+                        Map.of()),
+                Map.of());
+        return new Derivation(
                 publications.stream()
-                        .filter(one -> one.metadata().expires().orElse(Long.MAX_VALUE) > now)
+                        .map(one -> hasEnded(one, now) ? emptied.apply(one) : one)
                         .toList(),
                 problems);
+    }
+
+    private static boolean hasEnded(Derived publication, long now) {
+        return publication.metadata().expires().orElse(Long.MAX_VALUE) <= now;
     }
 
     /**

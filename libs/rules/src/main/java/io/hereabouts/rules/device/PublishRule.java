@@ -152,6 +152,15 @@ public final class PublishRule {
                     .withoutEnded(message.arrival());
         }
 
+        /**
+         * Derives like {@link #derive(int)} for a message with RETAIN. An item that has ended gives an empty
+         * publication, which is to clear the item's earlier version.
+         */
+        public Derivation deriveRetained(int addedBytes) {
+            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS)
+                    .clearingEnded(message.arrival());
+        }
+
         /** Derives like {@link #derive()}, but reports the items after the first {@code maxItems} as left out. */
         public Derivation deriveFirst(int maxItems) {
             return mapping.derive(message, levels, 0, Math.min(maxItems, Mapping.MAX_ITEMS))
