@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.runtime.ops.DaemonThreads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -17,7 +18,6 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -151,7 +151,7 @@ public final class RetainedMoves implements MoveListener {
             ClientTable clients,
             RetainedSenders senders,
             LiveVersions versions) {
-        ExecutorService searcher = Executors.newSingleThreadExecutor(new DefaultThreadFactory("retained-search", true));
+        ExecutorService searcher = Executors.newSingleThreadExecutor(DaemonThreads.named("hereabouts-retained-search"));
         lifecycle.onClose(searcher::shutdownNow);
         EdgeLoop loop = lifecycle.loop();
         var moves =
