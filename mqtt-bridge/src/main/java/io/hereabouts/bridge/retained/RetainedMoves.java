@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.runtime.ops.DaemonThreads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -16,6 +15,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
