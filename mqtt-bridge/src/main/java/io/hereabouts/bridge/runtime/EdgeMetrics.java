@@ -103,7 +103,7 @@ public final class EdgeMetrics {
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
         register("devices.reloads", "outcome", "applied refused");
-        register("devices.missing", "value", "entity location time accuracy");
+        register("devices.missing", "value", "entity location time accuracy geofence expires");
 
         register("rerouted", "to", "member edge");
         register("reconciled", "kind", "withdrawn");
