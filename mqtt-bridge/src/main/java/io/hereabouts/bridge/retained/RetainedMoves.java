@@ -166,22 +166,30 @@ public final class RetainedMoves implements MoveListener {
     }
 
     @Override
-    public CompletableFuture<Void> clientMoved(String client, @Nullable Location from, CompletableFuture<Void> routed) {
+    public CompletableFuture<Boolean> clientMoved(
+            String client, @Nullable Location from, CompletableFuture<Void> routed) {
         Location to = subscriptions.locations().of(client);
         if (to == null || to.equals(from) || !subscriptions.isSubscriber(client)) {
-            return routed;
+            return routed.thenApply(done -> false);
         }
         long copies = senders.copies().count();
-        return routed.whenComplete((done, failure) -> {
-            versions.subscriberMoved();
-            if (!places.isEmpty()) {
-                boolean isJitter = isJitter(from, to);
-                for (Subscription each : subscriptions.ofClient(client)) {
-                    add(waiting, each.key(), new Trail(List.of(placeOf(each, from)), copies, isJitter));
-                }
-                search(client, NANOS_PER_MOVE);
-            }
-        });
+        return routed.handle((done, failure) -> searchAfterMove(client, from, to, copies))
+                .thenCombine(routed, (hasQueued, done) -> hasQueued);
+    }
+
+    /** Returns whether the search has queued a message at once. */
+    private boolean searchAfterMove(String client, @Nullable Location from, Location to, long copiesAtMove) {
+        versions.subscriberMoved();
+        if (places.isEmpty()) {
+            return false;
+        }
+        boolean isJitter = isJitter(from, to);
+        for (Subscription each : subscriptions.ofClient(client)) {
+            add(waiting, each.key(), new Trail(List.of(placeOf(each, from)), copiesAtMove, isJitter));
+        }
+        long copies = senders.copies().count();
+        search(client, NANOS_PER_MOVE);
+        return senders.copies().count() > copies;
     }
 
     @Override

@@ -18,9 +18,9 @@ public interface MoveListener extends SessionListener {
      *
      * @param from the previous location; null if there was none
      * @param routed completes on the edge loop, when routers select publications for the new location
-     * @return completes after {@code routed}, and in the same way
+     * @return completes or fails after {@code routed}; true if messages have just been queued for the client
      */
-    CompletableFuture<Void> clientMoved(String client, @Nullable Location from, CompletableFuture<Void> routed);
+    CompletableFuture<Boolean> clientMoved(String client, @Nullable Location from, CompletableFuture<Void> routed);
 
     /**
      * Called when the area of a subscription with {@code AROUND (id, meters)} has changed.

@@ -153,8 +153,13 @@ public final class SubscriptionService {
         LastLocation before = locations.last(client);
         Location from = locations.of(client);
         locations.put(client, location, loop.now());
-        CompletableFuture<Void> active =
-                retained.moves().clientMoved(client, from, regions.follow(table.moved(client)));
+        // The messages for this place are stored before the move is acknowledged. After a crash, the client may be
+        // elsewhere, so that no search would find them again.
+        CompletableFuture<Void> active = retained.moves()
+                .clientMoved(client, from, regions.follow(table.moved(client)))
+                .thenCompose(hasQueued -> hasQueued && sessions.isPersistent(client)
+                        ? sessions.store(client)
+                        : CompletableFuture.completedFuture(null));
         if (Objects.equals(before, location) || !sessions.isPersistent(client)) {
             return active;
         }
