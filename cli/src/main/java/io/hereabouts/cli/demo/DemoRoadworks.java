@@ -4,6 +4,7 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.demo.DemoBuses.Bus;
 import io.hereabouts.cli.demo.town.BusLine;
 import io.hereabouts.model.geofence.Location;
@@ -82,18 +83,25 @@ final class DemoRoadworks {
                 .findFirst()
                 .orElseThrow();
         String id = "roadworks/" + (number % SITES + 1);
-        var unused = publisher
-                .publishWith()
-                .topic(id)
-                .retain(true)
-                .messageExpiryInterval(SITES * SECONDS_BETWEEN_SITES)
+        var report = Mqtt5Publish.builder()
+                .topic("construction/" + id)
                 .payload(("{\"near\":\"" + site.nextStop() + "\"}").getBytes(StandardCharsets.UTF_8))
                 .userProperties()
                 .add(NAMES.entity(), id)
                 .add(NAMES.location(), site.location().toString())
-                .add(NAMES.geofence(), "AROUND (" + WARNING_METERS + ")")
                 .applyUserProperties()
-                .send();
+                .build();
+        Mqtt5Publish warning = report.extend()
+                .topic(id)
+                .retain(true)
+                .messageExpiryInterval(SITES * SECONDS_BETWEEN_SITES)
+                .userProperties(report.getUserProperties()
+                        .extend()
+                        .add(NAMES.geofence(), "AROUND (" + WARNING_METERS + ")")
+                        .build())
+                .build();
+        // The report puts the roadworks on the map, which does not show a message that has a geofence.
+        var unused = CompletableFuture.allOf(publisher.publish(report), publisher.publish(warning));
     }
 
     /** Returns whether the bus has received a message about roadworks in the last seconds. */
