@@ -1,0 +1,91 @@
+package io.hereabouts.runtime.fetch;
+
+import io.hereabouts.runtime.fetch.HttpResource.Limits;
+import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * Copies the body of one answer within its limits, and decompresses it. The JDK's client has no timeout for a body, so
+ * another thread reads it, and the caller waits. The caller must close the body afterwards, which ends that thread.
+ */
+final class BodyTransfer {
+
+    private final InputStream from;
+    private final OutputStream to;
+    private final Limits limits;
+    private volatile long lastReadNanos = System.nanoTime();
+
+    BodyTransfer(InputStream from, OutputStream to, Limits limits) {
+        this.from = from;
+        this.to = to;
+        this.limits = limits;
+    }
+
+    /** @param startNanos the {@link System#nanoTime} from which the time limit counts */
+    void run(long startNanos) throws FetchException, InterruptedException {
+        FutureTask<Long> copy = new FutureTask<>(this::copy);
+        DaemonThreads.named("hereabouts-fetch").newThread(copy).start();
+        while (true) {
+            long untilLimit = limits.time().toNanos() - (System.nanoTime() - startNanos);
+            long untilIdle = HttpResource.IDLE_TIMEOUT.toNanos() - (System.nanoTime() - lastReadNanos);
+            if (untilLimit <= 0) {
+                throw new FetchException(
+                        "the answer has not ended within " + limits.time().toSeconds() + " s");
+            }
+            if (untilIdle <= 0) {
+                throw new FetchException("the answer has stalled for " + HttpResource.IDLE_TIMEOUT.toSeconds() + " s");
+            }
+            try {
+                copy.get(Math.min(untilLimit, untilIdle), TimeUnit.NANOSECONDS);
+                return;
+            } catch (TimeoutException e) {
+                // The next round decides which limit has been reached, if any.
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof FetchException exceeded
+                        ? exceeded
+                        : new FetchException(
+                                "the answer is incomplete: " + Causes.rootOf(e).getMessage());
+            }
+        }
+    }
+
+    private long copy() throws IOException {
+        InputStream received = new BufferedInputStream(new Limited(from));
+        received.mark(2);
+        boolean isGzip = (received.read() | received.read() << 8) == GZIPInputStream.GZIP_MAGIC;
+        received.reset();
+        try (InputStream body = isGzip ? new Limited(new GZIPInputStream(received)) : received) {
+            return body.transferTo(to);
+        }
+    }
+
+    /** Fails when more bytes than the limit have been read. */
+    private final class Limited extends FilterInputStream {
+        private long bytes;
+
+        Limited(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int count = in.read(buffer, offset, length);
+            lastReadNanos = System.nanoTime();
+            bytes += Math.max(0, count);
+            if (bytes > limits.bytes()) {
+                throw new FetchException("the answer has more than " + limits.bytes() + " bytes");
+            }
+            return count;
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.hereabouts.runtime.fetch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.hereabouts.runtime.ops.Causes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A URL that is fetched with GET, together with the header fields for its requests (RFC 9110).
+ *
+ * <p>Any part of the URL after the host, and any header field, may be a key. {@link #toString} and all errors therefore
+ * show only the scheme, the host and the port. After a redirect to another host, the header fields are not sent, and a
+ * redirect that would pass a key to another host in its URL is refused. Immutable and thread-safe.
+ */
+public final class HttpResource {
+
+    /** How long the server may send nothing, before or within its answer. */
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+    private static final int MAX_REDIRECTS = 5;
+    private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
+
+    private static final String USER_AGENT = "Hereabouts/"
+            + Objects.requireNonNullElse(HttpResource.class.getPackage().getImplementationVersion(), "dev");
+
+    // Over plain HTTP, the default of HTTP/2 asks for an upgrade, which some servers answer with an error.
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /**
+     * The limits of one answer.
+     *
+     * @param bytes the size of the body, both before and after decompression
+     * @param time the time from the first request to the end of the body
+     */
+    public record Limits(long bytes, Duration time) {}
+
+    /**
+     * What a server has said about its answer.
+     *
+     * @param isModified false if the server has answered 304 to a conditional request, and so has sent no body
+     * @param mediaType the Content-Type in lower case, without parameters; empty if there is none
+     * @param conditions the header fields that make the next request conditional
+     */
+    public record Answer(boolean isModified, String mediaType, Map<String, String> conditions) {}
+
+    private final URI url;
+    private final Map<String, String> headers;
+
+    /** The parameters of the query, and the values of the variables in the URL. */
+    private final List<String> keys;
+
+    private HttpResource(URI url, Map<String, String> headers, List<String> keys) {
+        this.url = url;
+        this.headers = headers;
+        this.keys = keys;
+    }
+
+    /** Returns whether a text begins with {@code http://} or {@code https://}. */
+    public static boolean isUrl(String text) {
+        return text.matches("(?is)https?://.*");
+    }
+
+    /**
+     * Parses a URL and header fields. In both, {@code ${NAME}} stands for a variable, which keeps a key out of the
+     * process list. The URL's {@code user:password@} becomes Basic authentication.
+     *
+     * @param headerLines lines such as {@code Authorization: Bearer 123}; blank lines are ignored
+     * @param variables returns the value of a variable, or null; usually {@code System::getenv}
+     * @throws IllegalArgumentException if the URL or a line is invalid, or a variable is not set
+     */
+    public static HttpResource of(String url, List<String> headerLines, Function<String, @Nullable String> variables) {
+        List<String> keys = new ArrayList<>();
+        URI parsed = parse(expand(url, variables, keys));
+        if (parsed.getRawQuery() != null) {
+            keys.addAll(List.of(parsed.getRawQuery().split("&")));
+        }
+        keys.removeIf(String::isEmpty);
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        if (parsed.getUserInfo() != null) {
+            String login = parsed.getUserInfo() + (parsed.getUserInfo().contains(":") ? "" : ":");
+            headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        }
+        for (int i = 0; i < headerLines.size(); i++) {
+            if (!headerLines.get(i).isBlank()) {
+                addHeader(expand(headerLines.get(i), variables, new ArrayList<>()), i + 1, headers);
+            }
+        }
+        return new HttpResource(parsed, headers, List.copyOf(keys));
+    }
+
+    private static String expand(String text, Function<String, @Nullable String> variables, List<String> values) {
+        return VARIABLE.matcher(text).replaceAll(found -> {
+            String value = variables.apply(found.group(1));
+            if (value == null || value.isBlank()) {
+                throw new IllegalArgumentException("the environment variable " + found.group(1) + " is not set");
+            }
+            values.add(value.strip());
+            return Matcher.quoteReplacement(value.strip());
+        });
+    }
+
+    private static URI parse(String text) {
+        String expected = ", expected http://host/path or https://host/path";
+        try {
+            URI url = new URI(text);
+            if (!isUrl(text) || url.getHost() == null || url.getPort() > 0xFFFF) {
+                throw new IllegalArgumentException("the URL has no valid scheme, host or port" + expected);
+            }
+            return url;
+        } catch (URISyntaxException quotesTheUrl) {
+            throw new IllegalArgumentException(
+                    "the URL is invalid at character " + (quotesTheUrl.getIndex() + 1) + expected);
+        }
+    }
+
+    private static void addHeader(String line, int number, Map<String, String> headers) {
+        int colon = line.indexOf(':');
+        String name = line.substring(0, Math.max(0, colon)).strip();
+        String value = line.substring(colon + 1).strip();
+        try {
+            HttpRequest.newBuilder().header(name, value);
+        } catch (IllegalArgumentException quotesTheValue) {
+            throw new IllegalArgumentException("line " + number + " of the header file is no header field that a"
+                    + " client may set, expected a line such as 'Authorization: Bearer 123'");
+        }
+        headers.put(name, value);
+    }
+
+    /** Returns the last segment of the URL's path. It may be a key, so do not show or store it. */
+    public String lastSegment() {
+        return url.getPath().substring(url.getPath().lastIndexOf('/') + 1);
+    }
+
+    /**
+     * Fetches the resource, and follows redirects. A body in gzip is decompressed, whatever its header says.
+     *
+     * @param conditions those of the last {@link Answer}; empty for an unconditional request
+     * @param body receives the body, on another thread. After an exception, it may have received a part.
+     * @throws FetchException if the server does not answer with 200 or 304, or its answer is incomplete or exceeds a
+     *     limit
+     */
+    public Answer fetch(Map<String, String> conditions, Limits limits, OutputStream body)
+            throws FetchException, InterruptedException {
+        long start = System.nanoTime();
+        try {
+            URI target = url;
+            boolean isOwnHost = true;
+            for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+                HttpResponse<InputStream> response = CLIENT.send(
+                        request(target, isOwnHost ? headers : Map.of(), conditions, limits),
+                        HttpResponse.BodyHandlers.ofInputStream());
+                try (InputStream content = response.body()) {
+                    if (!REDIRECTS.contains(response.statusCode())) {
+                        Answer answer = answer(response, conditions);
+                        if (answer.isModified()) {
+                            new BodyTransfer(content, body, limits).run(start);
+                        }
+                        return answer;
+                    }
+                }
+                URI next = location(target, response.headers());
+                isOwnHost &= isSameHost(target, next);
+                checkRedirect(target, next, isOwnHost);
+                target = next;
+            }
+            throw new FetchException("the server has redirected more than " + MAX_REDIRECTS + " times");
+        } catch (FetchException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new FetchException(describe(e));
+        } catch (IllegalArgumentException quotesTheAnswer) {
+            throw new FetchException("the server's answer has an invalid header field");
+        }
+    }
+
+    private static HttpRequest request(
+            URI target, Map<String, String> own, Map<String, String> conditions, Limits limits) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(target)
+                .timeout(limits.time.compareTo(IDLE_TIMEOUT) < 0 ? limits.time : IDLE_TIMEOUT)
+                .header("User-Agent", USER_AGENT)
+                .header("Accept-Encoding", "gzip");
+        conditions.forEach(request::setHeader);
+        own.forEach(request::setHeader);
+        return request.build();
+    }
+
+    private static Answer answer(HttpResponse<?> response, Map<String, String> conditions) throws FetchException {
+        HttpHeaders fields = response.headers();
+        int status = response.statusCode();
+        if (status == 304 && !conditions.isEmpty()) {
+            return new Answer(/* isModified= */ false, "", conditions);
+        }
+        if (status != 200) {
+            String advice = status == 401 || status == 403 ? "; check the key" : "";
+            throw new FetchException("the server has answered with status " + status + advice, retryAfter(fields));
+        }
+        Map<String, String> next = new TreeMap<>();
+        fields.firstValue("ETag").ifPresent(tag -> next.put("If-None-Match", tag));
+        fields.firstValue("Last-Modified").ifPresent(time -> next.put("If-Modified-Since", time));
+        String type = fields.firstValue("Content-Type").orElse("").replaceFirst(";.*", "");
+        return new Answer(/* isModified= */ true, type.strip().toLowerCase(Locale.ROOT), next);
+    }
+
+    private static Duration retryAfter(HttpHeaders fields) {
+        String value = fields.firstValue("Retry-After").orElse("0").strip();
+        try {
+            long seconds = value.matches("\\d{1,18}")
+                    ? Long.parseLong(value)
+                    : Duration.between(Instant.now(), ZonedDateTime.parse(value, DateTimeFormatter.RFC_1123_DATE_TIME))
+                                    .toSeconds()
+                            + 1;
+            return Duration.ofSeconds(Math.max(0, Math.min(seconds, MAX_RETRY_AFTER.toSeconds())));
+        } catch (DateTimeParseException e) {
+            return Duration.ZERO;
+        }
+    }
+
+    private static URI location(URI from, HttpHeaders fields) throws FetchException {
+        try {
+            return parse(from.resolve(fields.firstValue("Location").orElseThrow(IllegalArgumentException::new))
+                    .toString());
+        } catch (IllegalArgumentException e) {
+            throw new FetchException("the server has redirected without a valid Location");
+        }
+    }
+
+    /** Another port counts as another host, except in the usual redirect from HTTP to HTTPS. */
+    private static boolean isSameHost(URI from, URI to) {
+        return from.getHost().equalsIgnoreCase(to.getHost()) && from.getPort() == to.getPort();
+    }
+
+    private void checkRedirect(URI from, URI to, boolean isOwnHost) throws FetchException {
+        String redirect = "the server has redirected to " + origin(to);
+        if (from.getScheme().equalsIgnoreCase("https") && !to.getScheme().equalsIgnoreCase("https")) {
+            throw new FetchException(redirect + ", which is not encrypted");
+        }
+        String decoded = URLDecoder.decode(to.toString(), UTF_8);
+        if (!isOwnHost && keys.stream().anyMatch(key -> to.toString().contains(key) || decoded.contains(key))) {
+            throw new FetchException(redirect + " with a parameter of your URL, which may be a key; if you trust that"
+                    + " host, give its URL");
+        }
+    }
+
+    private static String describe(IOException failure) {
+        if (failure instanceof HttpTimeoutException) {
+            return "the server has not answered in time";
+        }
+        if (Causes.isCausedBy(failure, UnresolvedAddressException.class)) {
+            return "the host name is unknown";
+        }
+        if (failure instanceof ConnectException) {
+            return "cannot connect to the server";
+        }
+        // The JDK quotes an invalid answer, which can be an echo of the request.
+        Throwable cause = Causes.rootOf(failure);
+        return "the request has failed: "
+                + Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("(?s):? *\".*", "");
+    }
+
+    private static String origin(URI url) {
+        return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
+    }
+
+    /** Returns the scheme, the host and the port. */
+    @Override
+    public String toString() {
+        return origin(url);
+    }
+}
