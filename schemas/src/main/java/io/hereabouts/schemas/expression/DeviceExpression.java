@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A CEL expression in a mapping, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
  * {@code clientid}, {@code username}, {@code payload} (the decoded payload), {@code text} (the payload as a string),
- * {@code item} (an element of a list in the payload), {@code event_time} (the time that the mapping has read) and
- * {@code kafka} (the key and the timestamp of a Kafka record).
+ * {@code item} (an element of a list or an object in the payload), {@code key} (the item's key in that object),
+ * {@code event_time} (the time that the mapping has read) and {@code kafka} (the key and the timestamp of a record).
  * The language is that of a {@link ContentFilter}. Immutable and thread-safe.
  */
 public final class DeviceExpression {
@@ -31,6 +31,7 @@ public final class DeviceExpression {
             "payload", SimpleType.DYN,
             "text", SimpleType.STRING,
             "item", SimpleType.DYN,
+            "key", SimpleType.STRING,
             "event_time", SimpleType.STRING,
             "kafka", SimpleType.DYN);
 
@@ -128,9 +129,10 @@ public final class DeviceExpression {
         return compiled.identifiers().stream().filter(VARIABLES::containsKey).collect(Collectors.toSet());
     }
 
-    /** Returns whether the expression reads {@code item} or {@code event_time}, which differ from item to item. */
+    /** Returns whether the expression reads a variable whose value differs from item to item. */
     public boolean dependsOnItem() {
-        return compiled.identifiers().contains("item") || compiled.identifiers().contains("event_time");
+        Set<String> read = compiled.identifiers();
+        return read.contains("item") || read.contains("key") || read.contains("event_time");
     }
 
     /** Returns the constant keys that the expression reads from {@code payload}. A test with {@code has} reads none. */

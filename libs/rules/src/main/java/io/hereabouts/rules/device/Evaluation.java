@@ -26,6 +26,9 @@ final class Evaluation {
     /** The current element of {@code each}. */
     JsonNode item = MissingNode.getInstance();
 
+    /** The key of the current item, if {@code each} gives an object. */
+    JsonNode key = MissingNode.getInstance();
+
     /** The event time of the current item, in milliseconds since 1970. */
     OptionalLong time = OptionalLong.empty();
 
@@ -100,6 +103,7 @@ final class Evaluation {
         return switch (name) {
             case "payload" -> payload();
             case "item" -> item;
+            case "key" -> key;
             case "text" -> text();
             case "event_time" ->
                 time.isEmpty()

@@ -2,7 +2,9 @@ package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.Utf16;
 import io.hereabouts.model.geofence.Geofence;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -57,6 +60,7 @@ public final class Mapping {
 
     private final PayloadFormat format;
     private final @Nullable RuleValue each;
+    private final boolean readsKey;
     private final Scope.@Nullable Text to;
     private final Scope.@Nullable Text entity;
     private final boolean isEntityOfTopic;
@@ -76,6 +80,7 @@ public final class Mapping {
         this.each = written.parsed("each", scope::value).orElse(null);
         if (written.has("each")) {
             scope.declare("item");
+            scope.declare("key");
         }
         this.to = written.parsed("to", text -> scope.template(text, Mapping::topicName))
                 .orElse(null);
@@ -97,6 +102,7 @@ public final class Mapping {
                 .map(names -> readFields(names, scope))
                 .orElse(null);
         this.payloadKeys = scope.payloadKeys();
+        this.readsKey = scope.isRead("key");
         Stream.of("format", "each", "fields")
                 .filter(key -> written.has(key) && !written.has("to"))
                 .findFirst()
@@ -260,10 +266,13 @@ public final class Mapping {
             problems.add(new Problem(null, "each", e.reason(), 1));
             return;
         }
-        if (!items.isArray()) {
-            problems.add(new Problem(null, "each", list + " is not a list", 1));
+        // A mapping for a list must not mistake an object, such as a server's error message, for its items.
+        if (!items.isArray() && !(items.isObject() && readsKey)) {
+            String advice = items.isObject() ? "; if the keys of this object are ids, use the variable 'key'" : "";
+            problems.add(new Problem(null, "each", list + " is not a list" + advice, 1));
             return;
         }
+        Iterator<String> keys = items.fieldNames();
         long bytes = 0;
         for (int i = 0; i < items.size(); i++) {
             String excess = exceededLimit(i, maxItems, bytes, evaluation);
@@ -271,7 +280,8 @@ public final class Mapping {
                 problems.add(new Problem(i, "each", excess, items.size() - i));
                 return;
             }
-            evaluation.item = items.get(i);
+            evaluation.key = keys.hasNext() ? TextNode.valueOf(keys.next()) : MissingNode.getInstance();
+            evaluation.item = items.isArray() ? items.get(i) : items.get(evaluation.key.asText());
             bytes += deriveItem(evaluation, i, publications, problems);
         }
     }

@@ -34,6 +34,7 @@ final class Scope {
     private final Set<String> variables;
     private final List<String> wildcards;
     private final Set<String> payloadKeys = new HashSet<>();
+    private final Set<String> readVariables = new HashSet<>();
 
     /** @param wildcards the names of the wildcards in the topic pattern of a publish rule */
     Scope(Set<String> variables, List<String> wildcards) {
@@ -48,6 +49,11 @@ final class Scope {
     /** Returns the top-level keys of the payload that the values parsed so far read. */
     Set<String> payloadKeys() {
         return Set.copyOf(payloadKeys);
+    }
+
+    /** Returns whether a value parsed so far reads a variable. */
+    boolean isRead(String variable) {
+        return readVariables.contains(variable);
     }
 
     DeviceExpression condition(String source) {
@@ -101,6 +107,7 @@ final class Scope {
                         + String.join(", ", variables));
             }
         }
+        readVariables.addAll(expression.variables());
         payloadKeys.addAll(expression.payloadKeys());
         return expression;
     }

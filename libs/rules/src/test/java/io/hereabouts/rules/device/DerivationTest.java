@@ -250,6 +250,31 @@ class DerivationTest {
     }
 
     @Test
+    void shouldReadAnObjectWhoseKeysAreTheIds() throws Exception {
+        Derivation derivation = derive(
+                "each: /bikes\nto: 'bikes/{key}'\nentity: 'bike/{key.trim()}'\nfields: {id: key, range: item.range}",
+                """
+                {"bikes": {"b1": {"range": 5}, "#": {"range": 6}, "": {}, "b2": {"range": 7}}}""");
+
+        assertThat(derivation.publications())
+                .map(one -> one.topic() + " " + one.metadata().entity())
+                .containsExactly("bikes/b1 bike/b1", "bikes/b2 bike/b2");
+        assertThat(payloads(derivation)).containsExactly("{\"id\":\"b1\",\"range\":5}", "{\"id\":\"b2\",\"range\":7}");
+        assertThat(derivation.problems()).map(Problem::index).containsExactly(1, 2);
+    }
+
+    @Test
+    void shouldConfuseNeitherAnObjectWithAListNorAnIndexWithAKey() throws Exception {
+        Derivation ofObject = derive("each: payload\nto: 'out/{id}'", "{\"error\": {\"code\": 429}}");
+        Derivation ofList = derive("each: payload\nto: 'out/{key}'", "[{}]");
+
+        assertThat(List.of(ofObject, ofList))
+                .allMatch(each -> each.publications().isEmpty());
+        assertThat(ofObject.problems()).singleElement().asString().contains("is not a list", "the variable 'key'");
+        assertThat(ofList.problems()).singleElement().asString().contains("key has no value");
+    }
+
+    @Test
     void shouldDeriveNothingForAReservedTopicName() throws Exception {
         assertThat(derive("each: payload\nto: '{item}'", "[\"$SYS/x\", \"hereabouts/location\", \"a\\u0001\", \"ok\"]")
                         .publications())
