@@ -23,6 +23,9 @@ final class ExpectedAlarms {
     private long fastSinceTime;
     private long fastSinceUptime;
 
+    /** The latest time from which the van counts as fast. A late message can show that it was slow in between. */
+    private long surelyFastSinceTime;
+
     /**
      * Returns the rules of the alarms.
      *
@@ -49,12 +52,16 @@ final class ExpectedAlarms {
     void onSpeed(int speed, long time, long uptime) {
         if (time < lastTime) {
             mayBeBackdated |= isFast && speed > 50;
+            if (speed <= 50 && time >= fastSinceTime) {
+                surelyFastSinceTime = lastTime;
+            }
             return;
         }
         // A second message with the same time also ends the last gap, and so continues the late messages in that gap.
         mayBeBackdated = speed > 50 && (mayBeBackdated || time == lastTime);
         if (speed > 50 && !isFast) {
             fastSinceTime = time;
+            surelyFastSinceTime = time;
             fastSinceUptime = uptime;
         }
         lastTime = time;
@@ -76,9 +83,10 @@ final class ExpectedAlarms {
         assertThat(raised.contains("band-" + version)).as("band in %s", state).isEqualTo(isBandRaised);
 
         long reported = (lastTime - fastSinceTime) / 1_000;
+        long sure = (lastTime - surelyFastSinceTime) / 1_000;
         if (!isFast || (!mayBeBackdated && reported + uptime - fastSinceUptime < FOR_SECONDS)) {
             assertThat(raised).doesNotContain("long-" + version);
-        } else if (reported >= FOR_SECONDS || (haveTimersCaughtUp && reported + uptime - lastUptime >= FOR_SECONDS)) {
+        } else if (sure >= FOR_SECONDS || (haveTimersCaughtUp && sure + uptime - lastUptime >= FOR_SECONDS)) {
             assertThat(raised).contains("long-" + version);
         }
 

@@ -142,11 +142,15 @@ class TrackerSimulationTest {
         System.out.println("TrackerSimulationTest: seed " + seed);
         random.setSeed(seed);
         for (int step = 0; step < STEPS; step++) {
-            act(vans.get(random.nextInt(vans.size())));
-            checkEvents();
-            isReplayRepeated = false;
-            if (random.nextInt(8) == 0) {
-                checkQuietMoment();
+            try {
+                act(vans.get(random.nextInt(vans.size())));
+                checkEvents();
+                isReplayRepeated = false;
+                if (random.nextInt(8) == 0) {
+                    checkQuietMoment();
+                }
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed + ", step " + step + ": " + e.getMessage(), e);
             }
         }
         assertThat(eventCounts)
