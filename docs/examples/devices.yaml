@@ -155,6 +155,20 @@ publish:
       heading: item.vehicle.position.bearing
       route: item.vehicle.trip.route_id
 
+  ## GBFS 2 and 3, stations
+  # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
+  # Sample: gbfs/town/station_status {"last_updated": 1709288100, "data": {"stations": [{"station_id": "7",
+  #   "num_bikes_available": 4, "num_docks_available": 11, "is_renting": true, "last_reported": 1709280000}]}}
+  - topic: 'gbfs/+/station_status'
+    each: /data/stations
+    to: 'readings/station/{item.station_id}'
+    entity: 'station/{item.station_id}'
+    time: /last_updated
+    fields:
+      bikes: 'has(item.num_bikes_available) ? item.num_bikes_available : item.num_vehicles_available'
+      docks: item.num_docks_available
+      renting: item.is_renting
+
   ## GBFS 2 and 3, shared vehicles
   # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
   # Sample: gbfs/town/free_bike_status {"last_updated": 1709288100, "data": {"bikes": [{"bike_id": "b1", "lat": 49.4,
@@ -164,7 +178,7 @@ publish:
     to: 'readings/bike/{item.bike_id}'
     entity: 'bike/{item.bike_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: /last_updated
+    time: 'has(item.last_reported) ? item.last_reported : payload.last_updated'
     fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
   # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
   # Sample: gbfs/town/vehicle_status {"last_updated": "2024-03-01T11:15:00+01:00", "data": {"vehicles": [{"vehicle_id":
@@ -174,8 +188,19 @@ publish:
     to: 'readings/bike/{item.vehicle_id}'
     entity: 'bike/{item.vehicle_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: /last_updated
+    time: 'has(item.last_reported) ? item.last_reported : payload.last_updated'
     fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
+
+  ## GeoJSON features
+  # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
+  # Sample: geojson/roadworks {"type": "FeatureCollection", "features": [{"type": "Feature", "id": "r1",
+  #   "geometry": {"type": "Point", "coordinates": [8.6, 49.4]}, "properties": {"lanes": 1}}]}
+  - topic: 'geojson/+'
+    each: /features
+    to: 'readings/feature/{has(item.id) ? item.id : item.properties.id}'
+    entity: 'feature/{has(item.id) ? item.id : item.properties.id}'
+    location: {geometry: item.geometry}
+    fields: item.properties
 
   ## Digitraffic, AIS
   # In AIS, the speed 102.3 and the course 360 mean that the value is unknown.

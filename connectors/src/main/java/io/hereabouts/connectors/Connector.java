@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A running sink or source. A sink writes the messages of a subscription to a user's Kafka topic, and a source turns
- * the records of a user's Kafka topic, or the messages of another MQTT broker, into publications. Both retry during
- * outages and transfer each message at least once. Thread-safe.
+ * the records of a user's Kafka topic, the messages of another MQTT broker, or the items of an HTTP feed into
+ * publications. Both retry during outages and transfer each message at least once. Thread-safe.
  */
 public interface Connector extends HealthCheck, AutoCloseable {
 
@@ -16,8 +16,8 @@ public interface Connector extends HealthCheck, AutoCloseable {
     String summary();
 
     /**
-     * Returns the services other than Kafka that this connector needs: the edge of a sink, or the schema registry of a
-     * source.
+     * Returns the services other than Kafka that this connector needs: the edge of a sink, or the schema registry or the
+     * feed of a source.
      */
     List<Dependency> dependencies();
 

@@ -220,10 +220,19 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
             return Outcome.FORGOTTEN;
         }
         if (report.isForgetRequest()) {
-            store.delete(report.entity(), store.get(report.entity()));
+            TrackedEntity last = store.get(report.entity());
+            store.delete(report.entity(), last != null && report.isRemoval() ? endEvents(report.entity(), last) : last);
             return Outcome.FORGOTTEN;
         }
         return report.changesState() ? update(record, report) : Outcome.SKIPPED;
+    }
+
+    /** Publishes the end of the live visits and alarms of a removed entity. Returns its state without these visits. */
+    private TrackedEntity endEvents(String entity, TrackedEntity last) {
+        EntityTrack track = load(entity, last.getOwner(), last);
+        track.remove();
+        writeEvents(entity, track.events());
+        return TrackedEntity.newBuilder(last).setTracks(List.of()).build();
     }
 
     private Outcome forgetPrefix(Record<byte[], byte[]> record) throws UndecodableException {

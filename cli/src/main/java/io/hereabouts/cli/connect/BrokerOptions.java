@@ -35,7 +35,7 @@ final class BrokerOptions {
     @Option(
             names = {"-t", "--topic"},
             paramLabel = "FILTER",
-            description = "topic filter at the other broker; repeatable (required with a URL)")
+            description = "topic filter at the other broker; repeatable (required with a broker's URL)")
     private List<String> topics = new ArrayList<>();
 
     @Option(
@@ -108,7 +108,7 @@ final class BrokerOptions {
                     + " HEREABOUTS_SOURCE_PASSWORD");
         }
         String wrong = "the URL is '" + Urls.withoutSecrets(text) + "', expected mqtt://host:port, mqtts://host:port,"
-                + " ws://host:port/path or wss://host:port/path";
+                + " ws://host:port/path or wss://host:port/path, or a feed at http:// or https://";
         try {
             URI url = new URI(text);
             String scheme = String.valueOf(url.getScheme());

@@ -6,6 +6,7 @@ import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.EventWindow;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.kafka.KafkaSourceConfig;
+import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
@@ -13,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
@@ -23,8 +26,12 @@ import picocli.CommandLine.ParseResult;
 @Command(
         name = "source",
         description = {
-            "Copies messages from another MQTT broker or from your Kafka topic.",
-            "With a URL, the source keeps a persistent session at that broker, and publishes each message at least once"
+            "Polls an HTTP feed, or copies messages from another MQTT broker or from your Kafka topic.",
+            "With an HTTP URL, the source publishes each item that is new or has changed, and removes each item that is"
+                    + " no longer listed. Without --mapping, it tries the ready rules. Write a key as a variable of the"
+                    + " environment, such as '?key=$${FEED_KEY}', so that it is not in the process list. See"
+                    + " docs/guides/feeds.md.",
+            "With a broker's URL, the source keeps a persistent session at that broker, and publishes each message at least once"
                     + " through the edge that -h, -p, -u and -P describe. See docs/guides/brokers.md.",
             "With --from, the source is a consumer group that begins with the oldest record, and publishes each JSON"
                     + " or Avro record at least once. It writes invalid records to the Kafka topic dead-letters. It"
@@ -32,22 +39,26 @@ import picocli.CommandLine.ParseResult;
                     + " docs/guides/kafka.md."
         },
         footer = {
+            "hereabouts source https://example.org/gbfs/station_status.json",
             "hereabouts source mqtts://broker.example.org -t 'vehicles/#'",
             "hereabouts source --from readings --mapping readings.json"
         })
 public final class SourceCommand extends ConnectorCommand {
 
     private static final List<String> KAFKA_OPTIONS =
-            List.of("--from", "--mapping", "--since", "--rate", "--replayed", "--create", "--registry");
+            List.of("--from", "--since", "--rate", "--replayed", "--create", "--registry");
 
     @Parameters(
             arity = "0..1",
             paramLabel = "URL",
-            description = "the other broker: mqtt://, mqtts://, ws:// or wss://")
+            description = "the feed: http:// or https://; or the other broker: mqtt://, mqtts://, ws:// or wss://")
     private @Nullable String url;
 
     @Mixin
     private BrokerOptions broker;
+
+    @Mixin
+    private FeedOptions feed;
 
     @Option(names = "--from", paramLabel = "TOPIC", description = "the Kafka topic to read; needs --mapping")
     private String topic = "";
@@ -55,7 +66,7 @@ public final class SourceCommand extends ConnectorCommand {
     @Option(
             names = "--mapping",
             paramLabel = "FILE",
-            description = "YAML or JSON file that maps a record to a publication, as for replay")
+            description = "YAML or JSON file that maps a record or a feed to publications, as for replay")
     private Path mapping = Path.of("");
 
     @Option(
@@ -82,30 +93,34 @@ public final class SourceCommand extends ConnectorCommand {
             names = "--id",
             paramLabel = "NAME",
             description = "name of the source; sources with the same name share the partitions and the offsets;"
-                    + " default: 'default'. With a URL, it names the session, and the default is this"
-                    + " machine's host name")
+                    + " default: 'default'. With a broker's URL, it names the session, and the default is this"
+                    + " machine's host name. With a feed, it names the items, and the default comes from the URL")
     private @Nullable String id;
 
     @Override
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
         ParseResult given = spec.commandLine().getParseResult();
         String name = id == null ? null : name("--id", id);
+        if (url != null && HttpResource.isUrl(url)) {
+            refuse(KAFKA_OPTIONS, "a Kafka topic", "a feed");
+            refuse(optionsOf("broker"), "the URL of a broker", "a feed");
+            RowMapping chosen = given.hasMatchedOption("--mapping") ? mapping(RowMapping::parseForFeed) : null;
+            return feed.config(url, name, chosen, spec.commandLine().getOut());
+        }
+        refuse(optionsOf("feed"), "a feed", url == null ? "a Kafka topic" : "the URL of a broker");
         if (url != null) {
-            for (String option : KAFKA_OPTIONS) {
-                if (given.hasMatchedOption(option)) {
-                    throw new InputException(option + " is only for a Kafka topic, and not for the URL of a broker");
-                }
-            }
+            refuse(KAFKA_OPTIONS, "a Kafka topic", "the URL of a broker");
+            refuse(List.of("--mapping"), "a Kafka topic or a feed", "the URL of a broker");
             return broker.config(url, name);
         }
         if (!given.hasMatchedOption("--from") || !given.hasMatchedOption("--mapping") || given.hasMatchedOption("-t")) {
-            throw new InputException("give either the URL of a broker and -t, or --from and --mapping");
+            throw new InputException("give the URL of a feed, or the URL of a broker and -t, or --from and --mapping");
         }
         UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
         if (rate != null && rate < 1) {
             throw new InputException("--rate is " + rate + ", expected at least 1");
         }
-        RowMapping read = mapping();
+        RowMapping read = mapping(RowMapping::parseForRecords);
         String time = since;
         Instant from = time == null
                 ? null
@@ -120,9 +135,27 @@ public final class SourceCommand extends ConnectorCommand {
                 name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 
-    private RowMapping mapping() throws InputException {
+    private List<String> optionsOf(String mixin) {
+        return Objects.requireNonNull(spec.mixins().get(mixin)).options().stream()
+                .map(OptionSpec::longestName)
+                .toList();
+    }
+
+    private void refuse(List<String> options, String meantFor, String input) throws InputException {
+        for (String option : options) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new InputException(option + " is only for " + meantFor + ", and not for " + input);
+            }
+        }
+    }
+
+    private interface MappingParser {
+        RowMapping parse(String text) throws InvalidDocumentException;
+    }
+
+    private RowMapping mapping(MappingParser parser) throws InputException {
         try {
-            return RowMapping.parseForRecords(Files.readString(mapping));
+            return parser.parse(Files.readString(mapping));
         } catch (IOException e) {
             throw InputException.unreadable("--mapping " + mapping, e);
         } catch (InvalidDocumentException e) {

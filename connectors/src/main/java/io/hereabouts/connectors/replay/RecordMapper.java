@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordMapper {
 
-    private static final String PUBLISHER = "hereabouts-source";
+    /** The client id that is recorded as the publisher of a source's publications. */
+    public static final String PUBLISHER = "hereabouts-source";
 
     private final RowMapping mapping;
     private final UserPropertyNames names;
@@ -38,7 +41,16 @@ public final class RecordMapper {
      *
      * @param isNoFix whether the location was omitted, because it was 0,0 or {@code when} was false
      */
-    public record Mapped(EntityId entity, Publication publication, boolean isNoFix) {}
+    public record Mapped(EntityId entity, Publication publication, boolean isNoFix) {
+
+        public void sendTo(PublicationSink sink) throws SinkFailedException, InterruptedException {
+            if (isNoFix) {
+                sink.sendWithoutFix(entity, publication);
+            } else {
+                sink.send(entity, publication);
+            }
+        }
+    }
 
     /**
      * The publications of one record.

@@ -3,15 +3,18 @@ package io.hereabouts.connectors.replay;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicName;
+import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,26 @@ record ReplayedReading(
     static final Comparator<ReplayedReading> BY_TIME = Comparator.comparingLong(ReplayedReading::eventTime)
             .thenComparingInt(ReplayedReading::file)
             .thenComparingLong(ReplayedReading::line);
+
+    private static final Location NO_FIX = new Location(0, 0);
+
+    /** Converts a derived publication that has an entity. */
+    static ReplayedReading of(Derived derived, long eventTime, int file, long line, String id, String payload) {
+        Metadata metadata = derived.metadata();
+        ReportedLocation at = metadata.location();
+        return new ReplayedReading(
+                eventTime,
+                file,
+                line,
+                Objects.requireNonNull(metadata.entity()),
+                derived.topic(),
+                id,
+                payload,
+                at != null ? at.location() : metadata.hasRejectedPosition() ? NO_FIX : null,
+                at == null ? 0 : at.accuracy(),
+                metadata.geofence(),
+                metadata.expires());
+    }
 
     boolean hasEnded(long now) {
         return expires.isPresent() && expires.getAsLong() <= now;

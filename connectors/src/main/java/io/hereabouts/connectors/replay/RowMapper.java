@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * rule, it refuses a row that has no time or an invalid position. Not thread-safe.
  */
 final class RowMapper {
-
-    private static final Location NO_FIX = new Location(0, 0);
 
     /**
      * A line of a file, or a Kafka record.
@@ -140,7 +137,7 @@ final class RowMapper {
     }
 
     /** Validates the geofence here, because no edge does that for a publication that is written directly to Kafka. */
-    private static void checkGeofence(Metadata metadata) {
+    static void checkGeofence(Metadata metadata) {
         String text = metadata.geofence();
         if (text != null && Mapping.parseGeofence(text) instanceof Geofence.Around && metadata.location() == null) {
             throw new IllegalArgumentException("AROUND needs a location, and the row has none");
@@ -155,20 +152,7 @@ final class RowMapper {
         // The payload distinguishes equal lines of two files that have different headers or mappings.
         String suffix = (row.kafka.isMissingNode() ? '\n' + payload : "") + Objects.toString(derived.index(), "");
         String id = ids.of(row.number, entity, derived.topic(), row.bytes, suffix);
-        var at = metadata.location();
-        Location location = at != null ? at.location() : metadata.hasRejectedPosition() ? NO_FIX : null;
-        return new ReplayedReading(
-                time,
-                file,
-                row.number,
-                entity,
-                derived.topic(),
-                id,
-                payload,
-                location,
-                at == null ? 0 : at.accuracy(),
-                metadata.geofence(),
-                metadata.expires());
+        return ReplayedReading.of(derived, time, file, row.number, id, payload);
     }
 
     /** A row as the mapping sees it. It notes what daylight saving time has done to the times of the row. */

@@ -56,7 +56,7 @@ public record RowMapping(
             if (!isJson(root)) {
                 root.problem("format", "is only for sources; the format of a file is file.format");
             }
-            return of(root.require("time"), file, Set.of());
+            return of(root.require("time"), file, keys -> Mapping.read(keys, Set.of()));
         });
     }
 
@@ -73,7 +73,22 @@ public record RowMapping(
                 root.problem("file.name", "is allowed only for files");
             }
             root.addDefaults("{\"time\": \"kafka.timestamp\"}");
-            return of(root, file, Set.of("kafka"));
+            return of(root, file, keys -> Mapping.read(keys, Set.of("kafka")));
+        });
+    }
+
+    /**
+     * Parses a mapping for a {@link FeedListing} from YAML or JSON. By default, its publications are retained.
+     *
+     * @throws InvalidDocumentException with all problems that were found
+     */
+    public static RowMapping parseForFeed(String text) throws InvalidDocumentException {
+        return read(text, root -> {
+            if (root.has("file")) {
+                root.problem("file", "is allowed only for files");
+            }
+            root.addDefaults("{\"retain\": true}");
+            return of(root, FileOptions.read(root), Mapping::readForFeed);
         });
     }
 
@@ -99,9 +114,9 @@ public record RowMapping(
         return !root.has("format") || root.is("format", "json");
     }
 
-    private static RowMapping of(StrictObject root, FileOptions file, Set<String> variables) {
+    private static RowMapping of(StrictObject root, FileOptions file, Function<StrictObject, Mapping> shared) {
         var mapping = new RowMapping(
-                Mapping.read(root.require("entity"), variables),
+                shared.apply(root.require("entity")),
                 file,
                 Integer.parseInt(root.oneOf("qos", "1", "0", "2")),
                 root.flag("retain"),

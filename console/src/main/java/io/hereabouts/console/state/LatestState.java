@@ -29,8 +29,6 @@ import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -367,17 +364,8 @@ public final class LatestState implements AutoCloseable {
     }
 
     private static Publication forgetRequest(String prefix, boolean erasesHistory) {
-        return Publication.newBuilder()
-                .setTopic(erasesHistory ? TrackerTopics.ERASE : TrackerTopics.FORGET)
-                .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
-                .setPublisher("hereabouts-console")
-                .setEdge("")
-                .setQos(1)
-                .setRetain(false)
-                .setEventTime(System.currentTimeMillis())
-                .setUserProperties(List.of())
-                .setPayload(ByteBuffer.wrap(prefix.getBytes(StandardCharsets.UTF_8)))
-                .build();
+        String topic = erasesHistory ? TrackerTopics.ERASE : TrackerTopics.FORGET;
+        return PublicationSink.command("hereabouts-console", topic, prefix).build();
     }
 
     /**

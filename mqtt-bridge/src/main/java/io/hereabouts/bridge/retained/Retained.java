@@ -26,6 +26,7 @@ final class Retained extends RetainedMessage {
     private final byte[] framed;
     private final RecordRef ref;
     private final @Nullable String user;
+    private final boolean isFromSource;
 
     private Retained(
             RetainedKey key,
@@ -36,6 +37,8 @@ final class Retained extends RetainedMessage {
             @Nullable String user) {
         super(key, message);
         this.user = user;
+        this.isFromSource =
+                message.publication().getEdge().isEmpty() && !key.topic().startsWith("$");
         this.version = version;
         this.framed = framed;
         this.ref = ref;
@@ -63,6 +66,11 @@ final class Retained extends RetainedMessage {
     @Nullable
     String user() {
         return user;
+    }
+
+    /** Returns whether a replay or a source has written the message, so that no edge has checked its memory. */
+    boolean isFromSource() {
+        return isFromSource;
     }
 
     @Override

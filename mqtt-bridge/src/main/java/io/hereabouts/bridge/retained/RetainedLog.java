@@ -7,6 +7,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,15 +21,16 @@ final class RetainedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedLog.class);
 
     private final RetainedTable table;
-    private final Runnable undecodable;
+    private final Consumer<String> ignored;
     private final Set<RetainedKey> outOfOrder = new LinkedHashSet<>();
+    private boolean hasWarned;
 
     /**
-     * @param undecodable runs for each record that is skipped because it cannot be decoded
+     * @param ignored receives the reason for each record that is skipped
      */
-    RetainedLog(RetainedTable table, Runnable undecodable) {
+    RetainedLog(RetainedTable table, Consumer<String> ignored) {
         this.table = table;
-        this.undecodable = undecodable;
+        this.ignored = ignored;
     }
 
     /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
@@ -43,7 +45,7 @@ final class RetainedLog {
             }
             return change == Change.APPLIED ? Optional.ofNullable(table.get(key)) : Optional.empty();
         } catch (UndecodableException e) {
-            undecodable.run();
+            ignored.accept("undecodable");
             LOG.warn(
                     "Skipping the retained publication in {}-{} at offset {}: {}",
                     record.topic(),
@@ -71,11 +73,27 @@ final class RetainedLog {
             throw new UndecodableException("the record lacks its position in the Kafka topic of the publications");
         }
         Retained next = Retained.of(key, version, record);
+        if (next.isFromSource() && !table.hasRoomFor(next)) {
+            onFull(key);
+            feed.cleared(key, version);
+            return table.clear(key, version);
+        }
         Change change = table.put(next);
         if (change == Change.APPLIED) {
             feed.changed(next);
         }
         return change;
+    }
+
+    private void onFull(RetainedKey key) {
+        ignored.accept("retained_full");
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "Not retaining messages of replays and sources, such as {}, while edge.retained-bytes is used up;"
+                            + " raise that setting, and restart the edge",
+                    key.topic());
+        }
     }
 
     /**

@@ -114,7 +114,7 @@ final class RetainedReader {
         this.writer = writer;
         this.generations = generations;
         this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
-        this.log = new RetainedLog(table, () -> metrics.ignored("undecodable"));
+        this.log = new RetainedLog(table, metrics::ignored);
         long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
         this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);

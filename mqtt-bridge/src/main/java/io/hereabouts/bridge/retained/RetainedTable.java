@@ -51,7 +51,7 @@ final class RetainedTable {
     private long tombstoneBytes;
 
     /**
-     * @param maxBytes the memory limit for new messages; messages that are already in Kafka are always loaded
+     * @param maxBytes the memory limit for new messages; messages that an edge has acknowledged are always loaded
      */
     RetainedTable(long maxBytes) {
         this.memory = new SharedBudget(maxBytes);
@@ -189,6 +189,11 @@ final class RetainedTable {
         return before != null && (user == null || before.user() == null || user.equals(before.user()))
                 ? (long) weight - before.weight()
                 : Retained.bytes(key, weight);
+    }
+
+    boolean hasRoomFor(Retained next) {
+        long growth = growth(null, next.key(), next.weight());
+        return growth <= 0 || growth <= memory.available(null);
     }
 
     private void addTombstone(RetainedKey key, RetainedVersion version) {

@@ -55,13 +55,18 @@ public final class DeviceExpression {
         }
     }
 
-    /** The work that all expressions together may do for one message, about 2 s at worst. Not thread-safe. */
+    /** The work that all expressions together may do for one message. Not thread-safe. */
     public static final class Budget {
         /** The reason for a user why a rule has stopped. */
         public static final String EXHAUSTED =
                 "the rule reads too much of this message; send shorter lists, or do not search a list for each item";
 
-        private long steps = 100_000_000;
+        private long steps;
+
+        /** @param steps the allowed work; a step is one pass over one character, and takes at most about 20 ns */
+        public Budget(long steps) {
+            this.steps = steps;
+        }
 
         /** Returns whether the budget is used up, so that every further evaluation fails. */
         public boolean isExhausted() {

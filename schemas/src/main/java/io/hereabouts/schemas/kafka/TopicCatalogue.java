@@ -198,6 +198,11 @@ public record TopicCatalogue(
         return prefix + "generations";
     }
 
+    /** Returns the name of the Kafka topic in which sources store which items of their HTTP feeds are published. */
+    public String feeds() {
+        return prefix + "feeds";
+    }
+
     /** Returns the name of the Kafka topic that stores the ends of all partitions, and their log truncations. */
     public String logEnds() {
         return prefix + "log-ends";
@@ -347,6 +352,15 @@ public record TopicCatalogue(
                         contributions(),
                         entityPartitions,
                         // A tracker reads its partitions into memory when it starts.
+                        compact(Map.of(
+                                TopicConfig.SEGMENT_BYTES_CONFIG,
+                                "67108864",
+                                TopicConfig.SEGMENT_MS_CONFIG,
+                                "3600000"))),
+                // A source reads this whole topic when it starts.
+                new TopicSpec(
+                        feeds(),
+                        1,
                         compact(Map.of(
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
                                 "67108864",

@@ -68,8 +68,8 @@ public final class EntityAlarms {
     private final Map<String, AlarmTrack> tracks = new LinkedHashMap<>();
     private boolean changed;
 
-    /** The topic name whose alarms end, because its aggregate has no result any more. */
-    private @Nullable String removedTopic;
+    /** Selects the topic names whose alarms end, because their aggregate has no result or their entity is gone. */
+    private Predicate<String> isRemovedTopic = topic -> false;
 
     /**
      * Creates a working copy of the stored alarms, and clears those whose rule or geofence has been removed.
@@ -103,9 +103,9 @@ public final class EntityAlarms {
         tracks.replaceAll((rule, track) -> afterChange(track, reason));
     }
 
-    /** Clears the alarms that messages on a topic name have raised, and drops those that are pending. */
-    public void removeTopic(String topic) {
-        removedTopic = topic;
+    /** Clears the alarms that messages on some topic names have raised, and drops those that are pending. */
+    public void removeTopics(Predicate<String> isRemoved) {
+        isRemovedTopic = isRemoved;
         reconcile(TrackerEvent.REMOVED);
     }
 
@@ -513,9 +513,7 @@ public final class EntityAlarms {
                 ? null
                 : visits.stream().map(CollectionVisit::getGeofence).collect(Collectors.toSet());
         for (OpenAlarm each : alarms) {
-            if (alarm == null
-                    || !isDefinedBy(alarm.rule(), each)
-                    || each.getTopic().equals(removedTopic)) {
+            if (alarm == null || !isDefinedBy(alarm.rule(), each) || isRemovedTopic.test(each.getTopic())) {
                 open.close(each, TrackerEvent.REMOVED, null);
             } else if (alarm.rule().outside() != null && place.isElsewhere()) {
                 open.close(each, reason.equals(LEFT) ? ENTERED : TrackerEvent.CHANGED, message);

@@ -179,7 +179,7 @@ public final class EntityTrack {
         }
         if (report.clearsResult()) {
             values = values.onTopics(topic -> !topic.equals(report.topic()));
-            alarms.removeTopic(report.topic());
+            alarms.removeTopics(report.topic()::equals);
             return Outcome.APPLIED;
         }
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
@@ -363,6 +363,22 @@ public final class EntityTrack {
                 report.topic(),
                 payload,
                 new Measured(report.isLive() ? time : Math.min(time, report.appendedAt()), report.appendedAt()));
+    }
+
+    /**
+     * Clears all alarms, and ends the live visits at the last fix, because the entity no longer exists. The caller must
+     * publish the events, and delete the state.
+     */
+    public void remove() {
+        endUploadEarly();
+        alarms.removeTopics(topic -> true);
+        StateFix last = live.fix();
+        if (last != null) {
+            GeofenceVisits visits = GeofenceVisits.live(where.entity(), owner, last.getTime(), events);
+            for (CollectionTrack track : live.tracks()) {
+                var unused = visits.exitRemoved(track, geofence -> true, last);
+            }
+        }
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */

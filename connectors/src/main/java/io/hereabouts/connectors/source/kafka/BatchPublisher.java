@@ -135,11 +135,7 @@ final class BatchPublisher implements AutoCloseable {
                 if (isCatchingUp || records.isReplayed(each.publication())) {
                     publications.awaitCapacity(cause -> {});
                 }
-                if (each.isNoFix()) {
-                    publications.sendWithoutFix(each.entity(), each.publication());
-                } else {
-                    publications.send(each.entity(), each.publication());
-                }
+                each.sendTo(publications);
             }
             publications.flush();
         } catch (SinkFailedException e) {

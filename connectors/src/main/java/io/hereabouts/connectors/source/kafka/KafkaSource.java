@@ -3,6 +3,7 @@ package io.hereabouts.connectors.source.kafka;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
@@ -94,7 +95,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         Producer<byte[], byte[]> deadLetters = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
         BatchPublisher publisher = new BatchPublisher(
                 new SourceRecords(config, names),
-                new KafkaPublications(settings, topics),
+                new KafkaPublications(settings, topics)::open,
                 deadLetters::send,
                 topics.deadLetters(),
                 metrics);

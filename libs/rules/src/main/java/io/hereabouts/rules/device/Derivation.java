@@ -1,6 +1,7 @@
 package io.hereabouts.rules.device;
 
 import io.hereabouts.edgeapi.DerivedReport;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;
@@ -27,6 +28,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
      *
      * @param index the position of its item in the list of {@code each}, from 0; null without {@code each}
      * @param payload JSON in UTF-8
+     * @param hasOwnTime whether the time was read from the item alone, and not from the list's envelope
      * @param missingFields for each of the {@code fields} that was left out, the reason
      */
     public record Derived(
@@ -34,16 +36,29 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
             TopicName topic,
             ByteBuffer payload,
             Metadata metadata,
+            boolean hasOwnTime,
             Map<String, String> missingFields) {}
 
     /**
      * The reason why an item was left out.
      *
      * @param index the position of the item, from 0; null if the problem concerns the whole input
-     * @param key {@code payload}, {@code each}, {@code to}, {@code entity}, {@code geofence} or {@code expires}
+     * @param key {@code payload}, {@code each}, {@code to}, {@code entity}, {@code geofence} or another key of
+     *     the mapping
      * @param items how many items were left out for this reason, which are consecutive; 1 for the whole input
+     * @param entity the entity of the item; null if it is unknown
      */
-    public record Problem(@Nullable Integer index, String key, String reason, int items) {}
+    public record Problem(@Nullable Integer index, String key, String reason, int items, @Nullable EntityId entity) {
+        Problem(@Nullable Integer index, String key, String reason, int items) {
+            this(index, key, reason, items, null);
+        }
+
+        /** Describes the problem for people, such as {@code item 3, to: item.id has no value}. */
+        @Override
+        public String toString() {
+            return (index == null ? "" : "item " + index + ", ") + key + ": " + reason;
+        }
+    }
 
     /** Leaves out the publications that have ended at this time, in milliseconds since 1970. That is no problem. */
     Derivation withoutEnded(long now) {
@@ -66,6 +81,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
                         false,
                         false,
                         Map.of()),
+                /* hasOwnTime= */ false,
                 Map.of());
         return new Derivation(
                 publications.stream()
@@ -93,8 +109,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
                 problems.stream().mapToInt(Problem::items).sum(),
                 problems.stream()
                         .limit(DerivedReport.MAX_LISTED)
-                        .map(one -> (one.index() == null ? "" : "item " + one.index() + ", ") + one.key() + ": "
-                                + one.reason())
+                        .map(Problem::toString)
                         .toList(),
                 problems.isEmpty()
                         && publications.stream()

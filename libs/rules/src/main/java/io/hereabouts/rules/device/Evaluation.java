@@ -21,7 +21,7 @@ final class Evaluation {
     /** The values of the named wildcards in the rule's topic pattern. */
     final List<String> levels;
 
-    final DeviceExpression.Budget budget = new DeviceExpression.Budget();
+    final DeviceExpression.Budget budget;
 
     /** The current element of {@code each}. */
     JsonNode item = MissingNode.getInstance();
@@ -31,6 +31,12 @@ final class Evaluation {
 
     /** The event time of the current item, in milliseconds since 1970. */
     OptionalLong time = OptionalLong.empty();
+
+    /** Whether {@link #time} comes from the current item alone. */
+    boolean hasOwnTime;
+
+    /** Whether a value has been read from outside the current item, since this field was last reset. */
+    boolean hasReadPayload;
 
     /** The bytes that each derived publication will get in addition, such as the user properties of the original. */
     final int addedBytes;
@@ -44,7 +50,8 @@ final class Evaluation {
     private @Nullable JsonNode text;
     private @Nullable MissingValueException undecodable;
 
-    Evaluation(MappingInput input, List<String> levels, PayloadFormat format, int addedBytes) {
+    Evaluation(MappingInput input, List<String> levels, PayloadFormat format, MappingLimits limits, int addedBytes) {
+        this.budget = new DeviceExpression.Budget(limits.steps());
         this.input = input;
         this.levels = levels;
         this.format = format;
@@ -53,6 +60,7 @@ final class Evaluation {
 
     /** Returns the decoded payload, or a missing node if it cannot be decoded. */
     JsonNode payload() {
+        hasReadPayload = true;
         if (payload == null) {
             JsonNode given = input.variable("payload");
             payload = given.isMissingNode() ? decode(input.payload()) : given;
@@ -87,6 +95,7 @@ final class Evaluation {
             if (item.isMissingNode() || expression.dependsOnItem()) {
                 return expression.evaluate(this::variable, budget);
             }
+            hasReadPayload = true;
             JsonNode known = constants.get(expression);
             if (known == null) {
                 known = expression.evaluate(this::variable, budget);

@@ -1,33 +1,55 @@
 package io.hereabouts.rules.device;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.expression.DeviceExpression;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
 
 /**
  * The {@code location} section of a mapping, which extracts a location from a device's message. Immutable.
  *
  * @param when the condition that a message must satisfy for its position to be used; null if there is no condition
  */
-record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue lat, @Nullable RuleValue accuracy) {
+record LocationRule(@Nullable DeviceExpression when, Position position, @Nullable RuleValue accuracy) {
+
+    /** The work of finding the marker of a geometry, for each of its vertices. */
+    private static final int STEPS_PER_VERTEX = 50;
+
+    private interface Position {
+        Location of(Evaluation evaluation) throws MissingValueException;
+    }
 
     /**
      * Parses the section. Problems are recorded in {@code written}; after a problem, the result is empty or must not be
      * used.
      */
     static Optional<LocationRule> read(StrictObject written, Scope scope) {
-        written.require("lon", "lat");
+        if (!written.has("geometry")) {
+            written.require("lon", "lat");
+        } else if (written.has("lon") || written.has("lat")) {
+            written.problem("geometry", "excludes 'lon' and 'lat'");
+        }
         DeviceExpression when = written.parsed("when", scope::condition).orElse(null);
         RuleValue lon = written.parsed("lon", scope::scalar).orElse(null);
         RuleValue lat = written.parsed("lat", scope::scalar).orElse(null);
+        RuleValue geometry = written.parsed("geometry", scope::value).orElse(null);
         RuleValue accuracy = written.parsed("accuracy", scope::scalar).orElse(null);
         written.refuseUnknownKeys();
-        return lon == null || lat == null ? Optional.empty() : Optional.of(new LocationRule(when, lon, lat, accuracy));
+        if (geometry != null) {
+            return Optional.of(new LocationRule(when, evaluation -> marker(geometry, evaluation), accuracy));
+        }
+        return lon == null || lat == null
+                ? Optional.empty()
+                : Optional.of(new LocationRule(when, evaluation -> point(lon, lat, evaluation), accuracy));
     }
 
     /**
@@ -37,23 +59,46 @@ record LocationRule(@Nullable DeviceExpression when, RuleValue lon, RuleValue la
      * @throws MissingValueException if {@code when} is not true, or if the message has no valid position
      */
     ReportedLocation locate(Evaluation evaluation, Map<String, String> missing) throws MissingValueException {
-        return new ReportedLocation(position(evaluation), metres(evaluation, missing), OptionalLong.empty());
+        return new ReportedLocation(accepted(evaluation), metres(evaluation, missing), OptionalLong.empty());
     }
 
-    private Location position(Evaluation evaluation) throws MissingValueException {
+    private Location accepted(Evaluation evaluation) throws MissingValueException {
         if (when != null && !evaluation.evaluate(when).booleanValue()) {
             throw MissingValueException.rejection("'when' is false: " + when);
         }
-        Location position;
+        Location read = position.of(evaluation);
+        if (read.isNoFix()) {
+            throw MissingValueException.rejection("the position is 0,0, which means that the device has no fix");
+        }
+        return read;
+    }
+
+    private static Location point(RuleValue lon, RuleValue lat, Evaluation evaluation) throws MissingValueException {
         try {
-            position = degrees(lon.number(evaluation), lat.number(evaluation));
+            return degrees(lon.number(evaluation), lat.number(evaluation));
         } catch (MissingValueException e) {
             throw lon.isEmpty(evaluation) && lat.isEmpty(evaluation) ? e : e.asInvalid();
         }
-        if (position.isNoFix()) {
-            throw MissingValueException.rejection("the position is 0,0, which means that the device has no fix");
+    }
+
+    /** Returns the {@link MarkerPoint} of a GeoJSON geometry. */
+    private static Location marker(RuleValue geoJson, Evaluation evaluation) throws MissingValueException {
+        JsonNode json = geoJson.json(evaluation);
+        try {
+            Geometry geometry = GeometryCodec.readGeoJson(json);
+            evaluation.budget.charge((long) STEPS_PER_VERTEX * geometry.getNumPoints());
+            if (geometry.isEmpty()) {
+                throw new MissingValueException("the geometry is empty");
+            }
+            Point marker = MarkerPoint.of(geometry);
+            return degrees(marker.getX(), marker.getY());
+        } catch (IllegalArgumentException e) {
+            // The work before the error is unknown, and a list could repeat it for each item.
+            evaluation.budget.charge(json.toString().length());
+            throw new MissingValueException(geoJson + ": " + e.getMessage()).asInvalid();
+        } catch (MissingValueException e) {
+            throw e.asInvalid();
         }
-        return position;
     }
 
     private static Location degrees(double x, double y) throws MissingValueException {

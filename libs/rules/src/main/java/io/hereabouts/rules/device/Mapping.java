@@ -44,11 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Mapping {
 
-    static final int MAX_ITEMS = 10_000;
     public static final int MAX_FIELDS = 128;
-
-    /** The limit on the bytes of all derived publications of one input. */
-    static final int MAX_TOTAL_BYTES = 8 << 20;
 
     /** The limit on the payload of one derived publication, which must fit into a Kafka record. */
     static final int MAX_PAYLOAD_BYTES = 1 << 20;
@@ -58,6 +54,7 @@ public final class Mapping {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private final MappingLimits limits;
     private final PayloadFormat format;
     private final @Nullable RuleValue each;
     private final boolean readsKey;
@@ -69,14 +66,19 @@ public final class Mapping {
     private final Scope.@Nullable Text geofence;
     private final @Nullable TimeRule expires;
     private final @Nullable Map<String, RuleValue> fields;
+
+    /** The value of {@code fields} if it is one expression, which gives the whole payload. */
+    private final @Nullable RuleValue allFields;
+
     private final Set<String> payloadKeys;
 
     /** Parses the keys. Problems are recorded in {@code written}; after a problem, the mapping must not be used. */
-    Mapping(StrictObject written, Set<String> variables, List<String> wildcards) {
+    Mapping(StrictObject written, Set<String> variables, List<String> wildcards, MappingLimits limits) {
+        this.limits = limits;
         Set<String> all = new HashSet<>(variables);
         all.addAll(List.of("payload", "text"));
         Scope scope = new Scope(all, wildcards);
-        this.format = PayloadFormat.read(written);
+        this.format = PayloadFormat.read(written, limits.tokens());
         this.each = written.parsed("each", scope::value).orElse(null);
         if (written.has("each")) {
             scope.declare("item");
@@ -97,10 +99,15 @@ public final class Mapping {
         if (written.has("time")) {
             scope.declare("event_time");
         }
-        this.fields = written.limitSize("fields", MAX_FIELDS)
-                .object("fields")
-                .map(names -> readFields(names, scope))
-                .orElse(null);
+        this.allFields = written.isText("fields")
+                ? written.parsed("fields", scope::value).orElse(null)
+                : null;
+        this.fields = written.isText("fields")
+                ? null
+                : written.limitSize("fields", MAX_FIELDS)
+                        .object("fields")
+                        .map(names -> readFields(names, scope))
+                        .orElse(null);
         this.payloadKeys = scope.payloadKeys();
         this.readsKey = scope.isRead("key");
         Stream.of("format", "each", "fields")
@@ -117,10 +124,19 @@ public final class Mapping {
      * @param variables the variables that the inputs have besides {@code payload} and {@code text}
      */
     public static Mapping read(StrictObject written, Set<String> variables) {
+        return read(written, variables, MappingLimits.MESSAGE);
+    }
+
+    /** Parses a mapping like {@link #read}, for the answers of an HTTP feed, which may have 50,000 items. */
+    public static Mapping readForFeed(StrictObject written) {
+        return read(written, Set.of(), MappingLimits.FEED);
+    }
+
+    private static Mapping read(StrictObject written, Set<String> variables, MappingLimits limits) {
         if (Stream.of("format", "each", "fields").noneMatch(written::has)) {
             written.require("to");
         }
-        return new Mapping(written, variables, List.of());
+        return new Mapping(written, variables, List.of(), limits);
     }
 
     /** Reads the keys for the time, which stored rules may also have inside {@code location}. */
@@ -191,7 +207,7 @@ public final class Mapping {
 
     /** Reads the metadata of a whole input. */
     Metadata metadata(MappingInput input, List<String> levels) {
-        return metadata(new Evaluation(input, levels, format, 0));
+        return metadata(new Evaluation(input, levels, format, limits, 0));
     }
 
     private Metadata metadata(Evaluation evaluation) {
@@ -213,11 +229,13 @@ public final class Mapping {
             missing.put("location", e.reason());
         }
         OptionalLong millis = OptionalLong.empty();
+        evaluation.hasReadPayload = false;
         try {
             millis = time == null ? millis : OptionalLong.of(time.millis(evaluation, id));
         } catch (MissingValueException e) {
             missing.put("time", e.reason());
         }
+        evaluation.hasOwnTime = millis.isPresent() && (each == null || !evaluation.hasReadPayload);
         String fence = null;
         try {
             fence = geofence == null ? null : geofenceText(geofence.of(evaluation));
@@ -236,11 +254,11 @@ public final class Mapping {
 
     /** Makes the publications of one input. A bad item does not affect the others. */
     public Derivation derive(MappingInput input) {
-        return derive(input, List.of(), 0, MAX_ITEMS);
+        return derive(input, List.of(), 0, limits.items());
     }
 
     Derivation derive(MappingInput input, List<String> levels, int addedBytes, int maxItems) {
-        Evaluation evaluation = new Evaluation(input, levels, format, addedBytes);
+        Evaluation evaluation = new Evaluation(input, levels, format, limits, addedBytes);
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>(0);
         if (each == null) {
@@ -286,12 +304,13 @@ public final class Mapping {
         }
     }
 
-    private static @Nullable String exceededLimit(int items, int maxItems, long bytes, Evaluation evaluation) {
+    private @Nullable String exceededLimit(int items, int maxItems, long bytes, Evaluation evaluation) {
         if (items == maxItems) {
-            return (items == MAX_ITEMS ? "a message may have " : "this preview has tried only ") + items + " items";
+            return (items == limits.items() ? "a " + limits.input() + " may have " : "this preview has tried only ")
+                    + items + " items";
         }
-        if (bytes > MAX_TOTAL_BYTES) {
-            return "the publications of one message may have " + MAX_TOTAL_BYTES + " bytes";
+        if (bytes > limits.totalBytes()) {
+            return "the publications of one " + limits.input() + " may have " + limits.totalBytes() + " bytes";
         }
         return evaluation.budget.isExhausted() ? DeviceExpression.Budget.EXHAUSTED : null;
     }
@@ -311,7 +330,7 @@ public final class Mapping {
         for (String key : List.of("entity", "geofence", "expires")) {
             String reason = metadata.missing().get(key);
             if (reason != null) {
-                problems.add(new Problem(index, key, reason, 1));
+                problems.add(new Problem(index, key, reason, 1, metadata.entity()));
                 return 0;
             }
         }
@@ -321,19 +340,33 @@ public final class Mapping {
         try {
             JSON.writeValue(payload, payload(evaluation, missingFields));
         } catch (IOException e) {
-            problems.add(new Problem(index, "payload", "has more than " + MAX_PAYLOAD_BYTES + " bytes as JSON", 1));
+            problems.add(new Problem(
+                    index, "payload", "has more than " + MAX_PAYLOAD_BYTES + " bytes as JSON", 1, metadata.entity()));
             return MAX_PAYLOAD_BYTES;
         }
         if (evaluation.budget.isExhausted()) {
             problems.add(new Problem(index, "payload", DeviceExpression.Budget.EXHAUSTED, 1));
             return 0;
         }
-        publications.add(
-                new Derived(index, topic, ByteBuffer.wrap(payload.bytes.toByteArray()), metadata, missingFields));
+        publications.add(new Derived(
+                index,
+                topic,
+                ByteBuffer.wrap(payload.bytes.toByteArray()),
+                metadata,
+                evaluation.hasOwnTime,
+                missingFields));
         return topic.value().length() + payload.bytes.size() + evaluation.addedBytes + metadata.geofenceLength();
     }
 
     private JsonNode payload(Evaluation evaluation, Map<String, String> missing) {
+        if (allFields != null) {
+            try {
+                return allFields.json(evaluation);
+            } catch (MissingValueException e) {
+                missing.put("*", e.reason());
+                return JSON.createObjectNode();
+            }
+        }
         if (fields == null) {
             return each == null ? evaluation.payload() : evaluation.item;
         }
@@ -354,12 +387,14 @@ public final class Mapping {
      * topic name or the entity of the derived publications depends on the payload.
      */
     Derivation clear(MappingInput input, List<String> levels) {
-        Evaluation evaluation = new Evaluation(input, levels, format, 0);
+        Evaluation evaluation = new Evaluation(input, levels, format, limits, 0);
         try {
             TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));
             return new Derivation(
-                    List.of(new Derived(null, topic, ByteBuffer.allocate(0), Metadata.of(id), Map.of())), List.of());
+                    List.of(new Derived(
+                            null, topic, ByteBuffer.allocate(0), Metadata.of(id), /* hasOwnTime= */ false, Map.of())),
+                    List.of());
         } catch (MissingValueException | IllegalArgumentException e) {
             return new Derivation(List.of(), List.of());
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.TSFBuilder;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,35 +17,13 @@ import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.io.IOException;
 import java.io.UnsupportedEncodingException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The key {@code format} of a mapping, which decodes a payload into JSON. Implementations are immutable. */
 interface PayloadFormat {
 
     int MAX_DEPTH = 64;
-
-    /** The limit on the names, values and brackets of a decoded payload, which bounds its memory. */
-    int MAX_TOKENS = 1_000_000;
-
-    StreamReadConstraints LIMITS = StreamReadConstraints.builder()
-            .maxNestingDepth(MAX_DEPTH)
-            .maxTokenCount(MAX_TOKENS)
-            .build();
-
-    // Clients choose the field names, so Jackson must not keep them in its shared table.
-    PayloadFormat JSON = ofJackson(
-            "JSON",
-            JsonFactory.builder()
-                    .streamReadConstraints(LIMITS)
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .build());
-
-    PayloadFormat CBOR = ofJackson(
-            "CBOR",
-            CBORFactory.builder()
-                    .streamReadConstraints(LIMITS)
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .build());
 
     /**
      * Decodes a payload. JSON and CBOR ignore the bytes after the first value, such as the NUL that ends a string of C,
@@ -55,29 +34,37 @@ interface PayloadFormat {
     JsonNode decode(byte[] payload) throws MissingValueException;
 
     /** Parses the key {@code format} of a mapping. Problems are recorded in {@code written}. */
-    static PayloadFormat read(StrictObject written) {
+    static PayloadFormat read(StrictObject written, int maxTokens) {
+        Optional<PayloadFormat> read;
         if (written.hasObjectWith("format", "protobuf")) {
             StrictObject format = written.object("format").orElseThrow();
-            PayloadFormat read =
-                    format.object("protobuf").flatMap(ProtobufFormat::read).orElse(JSON);
+            read = format.object("protobuf").flatMap(keys -> ProtobufFormat.read(keys, maxTokens));
             format.refuseUnknownKeys();
-            return read;
+        } else {
+            read = written.parsed("format", name -> named(name, maxTokens));
         }
-        return written.parsed("format", PayloadFormat::named).orElse(JSON);
+        return read.orElseGet(() -> named("json", maxTokens));
     }
 
-    private static PayloadFormat named(String name) {
+    private static PayloadFormat named(String name, int maxTokens) {
         return switch (name) {
-            case "json" -> JSON;
-            case "cbor" -> CBOR;
-            case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime();
+            case "json" -> ofJackson("JSON", JsonFactory.builder(), maxTokens);
+            case "cbor" -> ofJackson("CBOR", CBORFactory.builder(), maxTokens);
+            case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
             default ->
                 throw new IllegalArgumentException(
                         "expected json, cbor, gtfs-realtime or {protobuf: {descriptor: <base64>, message: <name>}}");
         };
     }
 
-    private static PayloadFormat ofJackson(String name, JsonFactory factory) {
+    private static PayloadFormat ofJackson(String name, TSFBuilder<?, ?> builder, int maxTokens) {
+        JsonFactory factory = builder.streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(MAX_DEPTH)
+                        .maxTokenCount(maxTokens)
+                        .build())
+                // Clients choose the field names, so Jackson must not keep them in its shared table.
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .build();
         // Stripping the zeros of a long decimal fraction takes quadratic time.
         ObjectMapper mapper =
                 new ObjectMapper(factory).configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
@@ -86,7 +73,7 @@ interface PayloadFormat {
                 JsonNode tree = mapper.readTree(parser instanceof CBORParser cbor ? withoutReferences(cbor) : parser);
                 return tree == null ? MissingNode.getInstance() : tree;
             } catch (StreamConstraintsException e) {
-                throw tooLarge();
+                throw tooLarge(maxTokens);
             } catch (UnsupportedEncodingException e) {
                 throw new MissingValueException("the payload has " + e.getMessage() + ", which are not supported");
             } catch (IOException e) {
@@ -112,8 +99,8 @@ interface PayloadFormat {
         };
     }
 
-    static MissingValueException tooLarge() {
-        return new MissingValueException("the payload has more than " + MAX_DEPTH + " levels or " + MAX_TOKENS
+    static MissingValueException tooLarge(int maxTokens) {
+        return new MissingValueException("the payload has more than " + MAX_DEPTH + " levels or " + maxTokens
                 + " names and values, or a very long name or number");
     }
 }

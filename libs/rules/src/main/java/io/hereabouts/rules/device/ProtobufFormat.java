@@ -44,20 +44,22 @@ final class ProtobufFormat implements PayloadFormat {
     private static final int VALUES_PER_MESSAGE = 8;
 
     private final Descriptor type;
+    private final int maxTokens;
 
-    private ProtobufFormat(Descriptor type) {
+    private ProtobufFormat(Descriptor type, int maxTokens) {
+        this.maxTokens = maxTokens;
         this.type = type;
     }
 
-    static PayloadFormat gtfsRealtime() {
-        return new ProtobufFormat(GtfsRealtime.FeedMessage.getDescriptor());
+    static PayloadFormat gtfsRealtime(int maxTokens) {
+        return new ProtobufFormat(GtfsRealtime.FeedMessage.getDescriptor(), maxTokens);
     }
 
     /** Parses the keys {@code descriptor} and {@code message}. Problems are recorded in {@code written}. */
-    static Optional<PayloadFormat> read(StrictObject written) {
+    static Optional<PayloadFormat> read(StrictObject written, int maxTokens) {
         written.require("descriptor", "message");
         Optional<PayloadFormat> format = written.parsed("descriptor", ProtobufFormat::typesOf)
-                .flatMap(types -> written.parsed("message", name -> new ProtobufFormat(find(types, name))));
+                .flatMap(types -> written.parsed("message", name -> new ProtobufFormat(find(types, name), maxTokens)));
         written.refuseUnknownKeys();
         return format;
     }
@@ -112,7 +114,12 @@ final class ProtobufFormat implements PayloadFormat {
             // The library would copy the unknown fields of a message each time that message occurs again.
             var parser = DiscardUnknownFieldsParser.wrap(
                     DynamicMessage.getDefaultInstance(type).getParserForType());
-            return object(parser.parsePartialFrom(payload));
+            Message message = parser.parsePartialFrom(payload);
+            // Some texts are valid as unknown fields, and must not pass for a message whose lists are empty.
+            if (message.getAllFields().isEmpty() && !message.isInitialized()) {
+                throw new IOException("it has none of the fields of that type");
+            }
+            return object(message);
         } catch (IOException e) {
             throw new MissingValueException("the payload is not a " + type.getFullName() + ": " + e.getMessage());
         }
@@ -122,10 +129,10 @@ final class ProtobufFormat implements PayloadFormat {
      * Counts the values of a message without decoding it, and throws if they exceed a limit. The library has no such
      * limit, although two bytes can stand for a message with hundreds of fields.
      */
-    private static long countValues(CodedInputStream input, Descriptor type, int depth)
+    private long countValues(CodedInputStream input, Descriptor type, int depth)
             throws IOException, MissingValueException {
         long values = (long) VALUES_PER_MESSAGE + type.getFields().size();
-        for (int tag = input.readTag(); tag != 0 && depth <= MAX_DEPTH && values <= MAX_TOKENS; tag = input.readTag()) {
+        for (int tag = input.readTag(); tag != 0 && depth <= MAX_DEPTH && values <= maxTokens; tag = input.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
             if (wireType == WireFormat.WIRETYPE_START_GROUP) {
@@ -142,8 +149,8 @@ final class ProtobufFormat implements PayloadFormat {
                 values += field != null && field.isPackable() ? input.getTotalBytesRead() - before : 1;
             }
         }
-        if (depth > MAX_DEPTH || values > MAX_TOKENS) {
-            throw PayloadFormat.tooLarge();
+        if (depth > MAX_DEPTH || values > maxTokens) {
+            throw PayloadFormat.tooLarge(maxTokens);
         }
         return values;
     }

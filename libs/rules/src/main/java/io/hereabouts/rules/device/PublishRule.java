@@ -29,7 +29,7 @@ public final class PublishRule {
         // The names in an invalid pattern are still accepted in templates, so that one mistake gives one error.
         List<String> wildcards = pattern.map(TopicPattern::variables)
                 .orElseGet(() -> TopicPattern.namesIn(written.text("topic").orElse("")));
-        this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER), wildcards);
+        this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER), wildcards, MappingLimits.MESSAGE);
         this.locatesClient = written.flag("locates-client");
         this.hasLocation = written.has("location");
         this.entityPrefix =
@@ -148,7 +148,7 @@ public final class PublishRule {
          * @param addedBytes the bytes that the caller will add to each publication, which count toward the size limits
          */
         public Derivation derive(int addedBytes) {
-            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS)
+            return mapping.derive(message, levels, addedBytes, MappingLimits.MESSAGE.items())
                     .withoutEnded(message.arrival());
         }
 
@@ -157,13 +157,13 @@ public final class PublishRule {
          * publication, which is to clear the item's earlier version.
          */
         public Derivation deriveRetained(int addedBytes) {
-            return mapping.derive(message, levels, addedBytes, Mapping.MAX_ITEMS)
+            return mapping.derive(message, levels, addedBytes, MappingLimits.MESSAGE.items())
                     .clearingEnded(message.arrival());
         }
 
         /** Derives like {@link #derive()}, but reports the items after the first {@code maxItems} as left out. */
         public Derivation deriveFirst(int maxItems) {
-            return mapping.derive(message, levels, 0, Math.min(maxItems, Mapping.MAX_ITEMS))
+            return mapping.derive(message, levels, 0, Math.min(maxItems, MappingLimits.MESSAGE.items()))
                     .withoutEnded(message.arrival());
         }
 

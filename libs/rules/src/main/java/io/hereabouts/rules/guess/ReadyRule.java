@@ -24,12 +24,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rule for a known format, from the file docs/examples/devices.yaml. Immutable.
  *
+ * @param format the heading under which the rule stands
+ * @param yaml the text of the rule
  * @param keys the keys and values of the rule
  * @param onAnyTopic the same rule with the topic pattern {@code #}; null unless the rule derives publications from the
  *     payload alone
  * @param doubts the comments above the rule that begin with "Check"
  */
-record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRule onAnyTopic, List<String> doubts) {
+record ReadyRule(
+        String format,
+        String yaml,
+        Map<String, Object> keys,
+        PublishRule rule,
+        @Nullable PublishRule onAnyTopic,
+        List<String> doubts) {
 
     private static final Pattern COMMENTS_AND_RULE =
             Pattern.compile("(?m)((?:^ {2}#.*\\R)*)^ {2}-( .*\\R(?: {4}.*\\R)*)");
@@ -43,7 +51,11 @@ record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRu
             Matcher found = COMMENTS_AND_RULE.matcher(
                     new String(Objects.requireNonNull(file).readAllBytes(), UTF_8));
             List<ReadyRule> rules = new ArrayList<>();
+            String format = "";
             while (found.find()) {
+                if (found.group(1).startsWith("  ## ")) {
+                    format = found.group(1).lines().findFirst().orElseThrow().substring("  ## ".length());
+                }
                 String yaml = "   " + found.group(2);
                 Map<String, Object> keys = YAML.readValue(yaml, new TypeReference<>() {});
                 List<String> doubts = found.group(1)
@@ -51,7 +63,7 @@ record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRu
                         .filter(line -> line.startsWith("  # Check "))
                         .map(line -> line.substring("  # ".length()))
                         .toList();
-                rules.add(new ReadyRule(keys, PublishRule.parse(yaml), parseForAnyTopic(keys), doubts));
+                rules.add(new ReadyRule(format, yaml, keys, PublishRule.parse(yaml), parseForAnyTopic(keys), doubts));
             }
             return List.copyOf(rules);
         } catch (IOException | InvalidDocumentException e) {
@@ -71,6 +83,10 @@ record ReadyRule(Map<String, Object> keys, PublishRule rule, @Nullable PublishRu
         Map<String, Object> copy = new LinkedHashMap<>(keys);
         copy.put("topic", pattern);
         return copy;
+    }
+
+    static List<ReadyRule> all() {
+        return ALL;
     }
 
     /** Returns the first rule whose topic pattern matches a message, whatever its payload is. */

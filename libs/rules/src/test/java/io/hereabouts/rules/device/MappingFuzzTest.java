@@ -138,12 +138,12 @@ class MappingFuzzTest {
                     Objects.requireNonNull(rule.match(new DeviceMessage("in", ByteBuffer.wrap(payload), "c", "u", 0)));
             if (match.derives()) {
                 Derivation derivation = match.derive();
-                assertThat(derivation.publications().size()).isLessThanOrEqualTo(Mapping.MAX_ITEMS);
+                assertThat(derivation.publications().size()).isLessThanOrEqualTo(MappingLimits.MESSAGE.items());
                 assertThat(derivation.publications().stream()
                                 .mapToLong(one -> one.payload().remaining()
                                         + one.topic().value().length())
                                 .sum())
-                        .isLessThan(Mapping.MAX_TOTAL_BYTES + 2 * Mapping.MAX_PAYLOAD_BYTES);
+                        .isLessThan(MappingLimits.MESSAGE.totalBytes() + 2 * Mapping.MAX_PAYLOAD_BYTES);
             }
         });
     }

@@ -2,12 +2,30 @@ package io.hereabouts.runtime.publish;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The destination of replayed publications, such as Kafka or an edge. Not thread-safe. */
 public interface PublicationSink extends AutoCloseable {
+
+    /** Begins a publication that reports no reading, such as a request to the tracker. It has QoS 1 and a new id. */
+    static Publication.Builder command(String publisher, String topic, String payload) {
+        return Publication.newBuilder()
+                .setTopic(topic)
+                .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
+                .setPublisher(publisher)
+                .setEdge("")
+                .setQos(1)
+                .setRetain(false)
+                .setEventTime(System.currentTimeMillis())
+                .setUserProperties(List.of())
+                .setPayload(ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)));
+    }
 
     /**
      * Sends a publication asynchronously, preserving the order of each entity's publications. Blocks while too many

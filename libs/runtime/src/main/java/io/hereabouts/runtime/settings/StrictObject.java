@@ -271,6 +271,12 @@ public final class StrictObject {
         return found != null && found.hasNonNull(inner);
     }
 
+    /** Returns whether the value of a key is a text. Another type is not recorded as a problem. */
+    public boolean isText(String key) {
+        JsonNode found = get(key);
+        return found != null && found.isTextual();
+    }
+
     /** Returns whether the value of a key is the given text. A different value is not recorded as a problem. */
     public boolean is(String key, String word) {
         JsonNode found = get(key);

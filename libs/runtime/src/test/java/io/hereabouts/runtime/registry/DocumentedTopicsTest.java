@@ -32,6 +32,7 @@ class DocumentedTopicsTest {
             Map.entry(TOPICS.state(), "the latest state of each entity"),
             Map.entry(TOPICS.events(), "events such as enter and silent"),
             Map.entry(TOPICS.contributions(), "the values of the members of aggregates"),
+            Map.entry(TOPICS.feeds(), "the items that sources have published from HTTP feeds"),
             Map.entry(TOPICS.webhookTests(), "test events and their results"),
             Map.entry(TOPICS.edges(), "the lease of each edge"),
             Map.entry(TOPICS.rules(), "the last versions of the rules; which world model is used"),

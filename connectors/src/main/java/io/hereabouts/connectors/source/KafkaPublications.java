@@ -1,4 +1,4 @@
-package io.hereabouts.connectors.source.kafka;
+package io.hereabouts.connectors.source;
 
 import io.hereabouts.connectors.replay.kafka.EntityCheckingSink;
 import io.hereabouts.model.entity.Category;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Opens the producers with which a source writes to the Kafka topic {@code publications}. They compare the published
  * entity ids with the world model, until one of them has completed that check. Not thread-safe.
  */
-final class KafkaPublications implements BatchPublisher.Opener {
+public final class KafkaPublications {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaPublications.class);
 
@@ -28,13 +28,12 @@ final class KafkaPublications implements BatchPublisher.Opener {
     private final List<Category> located;
     private @Nullable EntityCheckingSink checking;
 
-    KafkaPublications(StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
+    public KafkaPublications(StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
         this.kafka = Settings.kafka(settings);
         this.topics = topics;
         this.located = settings.edge().locateEntities().orElse(List.of());
     }
 
-    @Override
     public PublicationSink open() throws SinkFailedException, InterruptedException {
         PublicationSink sink = KafkaPublicationSink.open(kafka, topics, located);
         if (checking != null && checking.isCheckComplete()) {

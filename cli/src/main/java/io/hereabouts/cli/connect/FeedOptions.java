@@ -1,0 +1,69 @@
+package io.hereabouts.cli.connect;
+
+import io.hereabouts.cli.common.InputException;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.feed.FeedSourceConfig;
+import io.hereabouts.model.text.Sha256;
+import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.settings.DurationConverter;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a source that polls an HTTP feed. */
+final class FeedOptions {
+
+    private static final int ID_BYTES = 6;
+
+    @Option(
+            names = "--every",
+            paramLabel = "DURATION",
+            description = "the time between two polls of a feed, such as 15s or 2m, unless the feed asks for more")
+    private String every = "30s";
+
+    @Option(
+            names = "--header-file",
+            paramLabel = "FILE",
+            description = "file with header fields for the requests to a feed, one in each line, such as"
+                    + " 'Authorization: Bearer 123'")
+    private @Nullable Path headerFile;
+
+    /**
+     * @param id the name of the source, or null to derive it from the URL
+     * @param mapping null to try the ready rules
+     */
+    FeedSourceConfig config(String url, @Nullable String id, @Nullable RowMapping mapping, PrintWriter out)
+            throws InputException {
+        List<String> headers = headers();
+        HttpResource feed = InputException.checked("", () -> HttpResource.of(url, headers, System::getenv));
+        Duration interval = InputException.checked("--every: ", () -> DurationConverter.parse(every));
+        if (interval.isZero() || interval.compareTo(Duration.ofDays(1)) > 0) {
+            throw new InputException("--every is " + every + ", expected more than 0 and at most 1d");
+        }
+        return new FeedSourceConfig(id == null ? idOf(url) : id, feed, mapping, interval, line -> {
+            out.println(line);
+            out.flush();
+        });
+    }
+
+    private List<String> headers() throws InputException {
+        try {
+            return headerFile == null ? List.of() : Files.readAllLines(headerFile);
+        } catch (IOException e) {
+            throw InputException.unreadable("--header-file " + headerFile, e);
+        }
+    }
+
+    /** Hashes the URL as it is written, so that the id stays the same if a key in a variable changes. */
+    private static String idOf(String url) {
+        byte[] hash = Sha256.newDigest().digest(url.getBytes(StandardCharsets.UTF_8));
+        return "feed-" + HexFormat.of().formatHex(hash, 0, ID_BYTES);
+    }
+}

@@ -1,0 +1,96 @@
+package io.hereabouts.connectors.replay;
+
+import io.hereabouts.rules.device.Derivation;
+import io.hereabouts.rules.device.Derivation.Derived;
+import io.hereabouts.rules.device.Derivation.Problem;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items that one answer of an HTTP feed lists. Of several items with the same topic name and entity, the newest
+ * counts. Immutable.
+ *
+ * @param bad the number of items that the mapping has refused
+ * @param badEntities the entities of these items, as far as they are known
+ * @param firstProblem why the first of these items was refused; null if there is none
+ */
+public record FeedListing(
+        Map<RetainedKey, FeedItem> items, int bad, Set<String> badEntities, @Nullable String firstProblem) {
+
+    /** Thrown if an answer does not say which items exist. */
+    public static final class UnusableException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final boolean hasList;
+
+        UnusableException(String reason, boolean hasList) {
+            super(reason);
+            this.hasList = hasList;
+        }
+
+        /** Returns whether the mapping has found its list, so that the items are at fault. */
+        public boolean hasList() {
+            return hasList;
+        }
+    }
+
+    /**
+     * Applies a mapping from {@link RowMapping#parseForFeed} to an answer. Like a replay, it refuses an item whose time
+     * or position is invalid.
+     *
+     * @param now resolves ambiguous local times, in milliseconds since 1970
+     * @throws UnusableException if the answer cannot be decoded, lacks the list, exceeds a limit, or has only bad items
+     */
+    public static FeedListing of(RowMapping mapping, byte[] answer, long now) throws UnusableException {
+        Derivation derivation = mapping.shared().derive(new DeviceMessage("", ByteBuffer.wrap(answer), "", "", now));
+        List<Problem> problems = new ArrayList<>(derivation.problems());
+        Map<RetainedKey, FeedItem> items = new LinkedHashMap<>();
+        for (Derived derived : derivation.publications()) {
+            Problem problem = problemOf(derived);
+            if (problem == null) {
+                FeedItem item = new FeedItem(derived);
+                items.put(item.key(), item);
+            } else {
+                problems.add(problem);
+            }
+        }
+        Set<String> badEntities = new HashSet<>();
+        for (Problem problem : problems) {
+            if (problem.index() == null || problem.key().equals("each")) {
+                throw new UnusableException(problem.key() + ": " + problem.reason(), problem.index() != null);
+            }
+            if (problem.entity() != null) {
+                badEntities.add(problem.entity().value());
+            }
+        }
+        String first = problems.isEmpty() ? null : problems.get(0).toString();
+        if (items.isEmpty() && first != null) {
+            throw new UnusableException("all " + problems.size() + " items are bad; " + first, /* hasList= */ true);
+        }
+        return new FeedListing(items, problems.size(), badEntities, first);
+    }
+
+    private static @Nullable Problem problemOf(Derived derived) {
+        Metadata read = derived.metadata();
+        String key = read.missing().containsKey("time") ? "time" : read.hasInvalidPosition() ? "location" : null;
+        if (key != null) {
+            return new Problem(
+                    derived.index(), key, String.valueOf(read.missing().get(key)), 1, read.entity());
+        }
+        try {
+            RowMapper.checkGeofence(read);
+            return null;
+        } catch (IllegalArgumentException e) {
+            return new Problem(derived.index(), "geofence", String.valueOf(e.getMessage()), 1, read.entity());
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.hereabouts.connectors.source.feed;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.hereabouts.connectors.Connector;
+import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.replay.FeedListing;
+import io.hereabouts.connectors.replay.FeedListing.UnusableException;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.feed.PublishedItems.Changes;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.fetch.FetchException;
+import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.fetch.HttpResource.Answer;
+import io.hereabouts.runtime.ops.CriticalThreads;
+import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.Dependency;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls an HTTP feed on a thread of its own, and keeps the published items equal to those that the feed has last
+ * listed. While the feed fails, nothing is published or removed, so its items age. Thread-safe.
+ */
+final class FeedSource implements Connector {
+
+    private static final HttpResource.Limits LIMITS = new HttpResource.Limits(32 << 20, Duration.ofSeconds(60));
+    private static final Duration KAFKA_RETRY = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The start of an HTML page. The media type proves nothing, because many scripts send JSON as text/html. */
+    private static final Pattern HTML = Pattern.compile("(?i)\\W*<(!doctype html|html|head|body)");
+
+    /** The last usable answer, and when the feed has last confirmed it, in milliseconds since 1970. */
+    private record Poll(RowMapping mapping, FeedListing listing, Map<String, String> conditions, long time) {}
+
+    private final FeedSourceConfig config;
+    private final FeedWriter writer;
+    private final PollSchedule schedule;
+    private final Counter polls;
+    private final Counter failedPolls;
+    private final Counter published;
+    private final Counter changed;
+    private final Counter removed;
+    private final Counter bad;
+    private final Thread thread = DaemonThreads.named("hereabouts-feed").newThread(this::run);
+    private final CompletableFuture<String> end = new CompletableFuture<>();
+    private volatile @Nullable Poll last;
+    private volatile @Nullable String feedProblem = "waiting for the first answer";
+    private volatile @Nullable String kafkaProblem = "publishing the first answer";
+    private boolean isReported;
+
+    private FeedSource(FeedSourceConfig config, FeedWriter writer, MeterRegistry metrics) {
+        this.config = config;
+        this.writer = writer;
+        this.schedule = new PollSchedule(config.every());
+        this.polls = metrics.counter("hereabouts.source.feed.polls", "outcome", "ok");
+        this.failedPolls = metrics.counter("hereabouts.source.feed.polls", "outcome", "failed");
+        this.published = metrics.counter("hereabouts.source.published");
+        this.changed = metrics.counter("hereabouts.source.feed.items", "outcome", "changed");
+        this.removed = metrics.counter("hereabouts.source.feed.items", "outcome", "removed");
+        this.bad = metrics.counter("hereabouts.source.feed.items", "outcome", "bad");
+    }
+
+    static FeedSource launch(FeedSourceConfig config, FeedWriter writer, MeterRegistry metrics) {
+        FeedSource source = new FeedSource(config, writer, metrics);
+        Gauge.builder("hereabouts.source.feed.up", () -> source.feedProblem == null ? 1 : 0)
+                .register(metrics);
+        Gauge.builder("hereabouts.source.feed.listed", source::listed).register(metrics);
+        source.thread.start();
+        return source;
+    }
+
+    private void run() {
+        try (writer) {
+            while (true) {
+                Duration wait = poll();
+                long nextPoll = System.nanoTime() + wait.toNanos();
+                do {
+                    Poll usable = feedProblem == null ? last : null;
+                    long untilDue =
+                            usable == null ? Long.MAX_VALUE : publish(usable).toNanos();
+                    TimeUnit.NANOSECONDS.sleep(Math.min(untilDue, nextPoll - System.nanoTime()));
+                } while (nextPoll - System.nanoTime() > 0);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        } catch (ConnectorException e) {
+            end.complete(config.feed() + ": " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            end.complete(CriticalThreads.died(e));
+        }
+    }
+
+    /** Fetches and maps the feed. Returns the time until the next poll. */
+    private Duration poll() throws ConnectorException, InterruptedException {
+        Poll before = last;
+        try {
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            Answer answer = config.feed().fetch(before == null ? Map.of() : before.conditions, LIMITS, body);
+            long now = System.currentTimeMillis();
+            if (before != null && !answer.isModified()) {
+                last = new Poll(before.mapping, before.listing, before.conditions, now);
+            } else {
+                byte[] bytes = body.toByteArray();
+                if (bytes.length == 0 || isHtml(bytes)) {
+                    return fail("the answer is " + (bytes.length == 0 ? "empty" : "an HTML page"), Duration.ZERO);
+                }
+                RowMapping mapping = before != null ? before.mapping : config.mapping();
+                mapping = mapping != null ? mapping : ReadyMappings.fitting(bytes, now, config.out());
+                last = new Poll(mapping, FeedListing.of(mapping, bytes, now), answer.conditions(), now);
+                schedule.onAnswer(bytes);
+            }
+        } catch (FetchException e) {
+            return fail(e.getMessage(), e.retryAfter());
+        } catch (UnusableException e) {
+            return fail("the answer is unusable: " + e.getMessage(), Duration.ZERO);
+        } catch (ConnectorException noRuleFits) {
+            // If a rule has fitted before a restart, this answer is probably an error message.
+            if (writer.published().isEmpty()) {
+                throw noRuleFits;
+            }
+            return fail("no ready rule fits the answer", Duration.ZERO);
+        }
+        feedProblem = null;
+        isReported = false;
+        return schedule.afterSuccess();
+    }
+
+    private static boolean isHtml(byte[] body) {
+        return HTML.matcher(new String(body, 0, Math.min(body.length, 100), StandardCharsets.UTF_8))
+                .lookingAt();
+    }
+
+    private Duration fail(@Nullable String problem, Duration retryAfter) {
+        feedProblem = String.valueOf(problem);
+        failedPolls.increment();
+        return schedule.afterFailure(retryAfter);
+    }
+
+    /** Publishes what has changed or is due. Returns the time after which this must be repeated. */
+    private Duration publish(Poll poll) throws InterruptedException {
+        long now = System.currentTimeMillis();
+        try {
+            Changes changes = writer.apply(poll.listing, poll.mapping, poll.time, now);
+            published.increment(changes.changed().size() + changes.refreshed().size());
+            changed.increment(changes.changed().size());
+            removed.increment(changes.removed().size());
+            if (!isReported) {
+                report(poll, changes);
+            }
+            kafkaProblem = null;
+            return Duration.ofMillis(writer.published().nextRefresh(poll.listing, now) - now);
+        } catch (SinkFailedException e) {
+            kafkaProblem = e.getMessage();
+            return KAFKA_RETRY;
+        }
+    }
+
+    private void report(Poll poll, Changes changes) {
+        FeedListing listing = poll.listing;
+        isReported = true;
+        bad.increment(listing.bad());
+        polls.increment();
+        config.out()
+                .accept(Timestamps.format(poll.time) + " listed " + listed() + ", changed "
+                        + changes.changed().size() + ", removed "
+                        + changes.removed().size() + ", bad " + listing.bad()
+                        + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")"));
+    }
+
+    private int listed() {
+        Poll poll = last;
+        return poll == null ? 0 : poll.listing.items().size() + poll.listing.bad();
+    }
+
+    @Override
+    public String summary() {
+        return "feed at " + config.feed() + " as " + config.id();
+    }
+
+    @Override
+    public List<Dependency> dependencies() {
+        return List.of(new Dependency("the feed at " + config.feed(), () -> Stream.ofNullable(feedProblem)
+                .toList()));
+    }
+
+    @Override
+    public CompletionStage<String> end() {
+        return end.minimalCompletionStage();
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return Optional.ofNullable(end.getNow(null));
+    }
+
+    @Override
+    public List<String> notReady() {
+        String problem = feedProblem;
+        return problem == null ? Stream.ofNullable(kafkaProblem).toList() : List.of(config.feed() + ": " + problem);
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
+    }
+}

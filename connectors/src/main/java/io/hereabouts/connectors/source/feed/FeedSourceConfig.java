@@ -1,0 +1,38 @@
+package io.hereabouts.connectors.source.feed;
+
+import io.hereabouts.connectors.Connector;
+import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a source that polls an HTTP feed; see {@code docs/guides/feeds.md}.
+ *
+ * @param id the name under which the source stores its items. A source removes the stored items that its feed does not
+ *     list, so two feeds must not share a name.
+ * @param mapping from {@link RowMapping#parseForFeed}; null to use the ready rule that fits the feed
+ * @param every the least time between two polls
+ * @param out receives the lines for the user: the ready rule that fits, and the counts of each poll
+ */
+public record FeedSourceConfig(
+        String id, HttpResource feed, @Nullable RowMapping mapping, Duration every, Consumer<String> out)
+        implements ConnectorConfig {
+
+    @Override
+    public String kind() {
+        return "source";
+    }
+
+    @Override
+    public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
+            throws InvalidSettingsException {
+        return FeedSource.launch(this, new FeedWriter(id, settings, topics), metrics);
+    }
+}

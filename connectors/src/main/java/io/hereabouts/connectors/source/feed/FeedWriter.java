@@ -1,0 +1,206 @@
+package io.hereabouts.connectors.source.feed;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.hereabouts.connectors.replay.FeedItem;
+import io.hereabouts.connectors.replay.FeedListing;
+import io.hereabouts.connectors.replay.RecordMapper;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.KafkaPublications;
+import io.hereabouts.connectors.source.feed.PublishedItems.Changes;
+import io.hereabouts.connectors.source.feed.PublishedItems.Entry;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.OrderedProducer;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.UndecodableException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the changes of one feed to Kafka, and keeps its {@link PublishedItems} in the compacted Kafka topic
+ * {@code feeds}. There, the key is the source's id, the topic name and the entity, separated by U+0000.
+ *
+ * <p>An item is stored as in doubt before it is published or removed, and as done afterwards. Wherever a source is
+ * killed, its successor therefore knows every item that may exist, and repeats what may be missing. Not thread-safe.
+ */
+final class FeedWriter implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FeedWriter.class);
+
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    private final String keyPrefix;
+    private final KafkaConnection kafka;
+    private final String topic;
+    private final KafkaPublications opener;
+    private final UserPropertyNames names;
+    private final PublishedItems published = new PublishedItems();
+    private @Nullable Producer<byte[], byte[]> producer;
+    private @Nullable PublicationSink sink;
+
+    /** Blocks until it has read which items the source with this id has published. */
+    FeedWriter(String id, StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
+        this.keyPrefix = id + '\0';
+        this.kafka = Settings.kafka(settings);
+        this.topic = topics.feeds();
+        this.opener = new KafkaPublications(settings, topics);
+        this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
+        TopicReader.readAll(kafka, topic, this::restore);
+    }
+
+    private void restore(ConsumerRecord<byte[], byte[]> record) {
+        String key = new String(record.key(), StandardCharsets.UTF_8);
+        try {
+            if (key.startsWith(keyPrefix)) {
+                published.put(
+                        RetainedKey.parse(key.substring(keyPrefix.length()).getBytes(StandardCharsets.UTF_8)),
+                        record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
+            }
+        } catch (UndecodableException | IOException e) {
+            LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
+        }
+    }
+
+    PublishedItems published() {
+        return published;
+    }
+
+    /**
+     * Makes the published items equal to a listing, and blocks until Kafka has acknowledged all changes.
+     *
+     * @param polledAt when the feed has last confirmed the listing, in milliseconds since 1970
+     * @throws SinkFailedException if Kafka has failed; the call can then be repeated, also with another listing
+     */
+    Changes apply(FeedListing listing, RowMapping mapping, long polledAt, long now)
+            throws SinkFailedException, InterruptedException {
+        Changes changes = published.changesTo(listing, now);
+        Map<RetainedKey, @Nullable Entry> inDoubt = new HashMap<>();
+        Map<RetainedKey, @Nullable Entry> done = new HashMap<>();
+        changes.toPublish().forEach(item -> done.put(item.key(), Entry.of(item, now)));
+        changes.changed()
+                .forEach(item -> inDoubt.put(item.key(), Entry.of(item, now).inDoubt()));
+        changes.removed().forEach((key, last) -> {
+            inDoubt.put(key, last.inDoubt());
+            done.put(key, null);
+        });
+        if (done.isEmpty()) {
+            return changes;
+        }
+        try {
+            inDoubt.forEach(published::put);
+            store(inDoubt);
+            publish(changes, mapping, polledAt, now);
+            store(done);
+            done.forEach(published::put);
+            return changes;
+        } catch (InterruptException e) {
+            throw new InterruptedException(e.getMessage());
+        } catch (KafkaException | ExecutionException | IOException e) {
+            close();
+            throw new SinkFailedException("Failed to write to Kafka topic " + topic + ": " + e.getMessage(), e);
+        } catch (SinkFailedException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void store(Map<RetainedKey, @Nullable Entry> entries)
+            throws IOException, ExecutionException, InterruptedException {
+        if (producer == null) {
+            producer = new OrderedProducer(kafka.producer("hereabouts-source-feed"));
+        }
+        List<Future<?>> writes = new ArrayList<>();
+        for (Map.Entry<RetainedKey, @Nullable Entry> each : entries.entrySet()) {
+            String key = keyPrefix + new String(each.getKey().bytes(), StandardCharsets.UTF_8);
+            byte[] value = each.getValue() == null ? null : JSON.writeValueAsBytes(each.getValue());
+            Future<?> write =
+                    producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value));
+            writes.add(write);
+        }
+        for (Future<?> write : writes) {
+            write.get();
+        }
+    }
+
+    private void publish(Changes changes, RowMapping mapping, long polledAt, long now)
+            throws SinkFailedException, InterruptedException {
+        if (sink == null) {
+            sink = opener.open();
+        }
+        // Removals come first, so that the new ids of a feed fit into the tracker's limits.
+        for (Map.Entry<RetainedKey, Entry> removed : changes.removed().entrySet()) {
+            if (mapping.retain()) {
+                sink.sendWithoutFix(
+                        EntityId.of(removed.getKey().entity()), clearing(removed.getKey(), removed.getValue()));
+            }
+        }
+        for (String entity : changes.forgotten()) {
+            sink.send(
+                    EntityId.of(entity),
+                    PublicationSink.command(RecordMapper.PUBLISHER, TrackerTopics.FORGET, TrackerTopics.REMOVED)
+                            .build());
+        }
+        for (FeedItem item : changes.toPublish()) {
+            item.publication(mapping, names, polledAt, now).sendTo(sink);
+        }
+        sink.flush();
+    }
+
+    /** Returns the empty publication that clears a retained item, at the item's last place. */
+    private Publication clearing(RetainedKey key, Entry last) {
+        Publication.Builder clearing =
+                PublicationSink.command(RecordMapper.PUBLISHER, key.topic(), "").setRetain(true);
+        if (last.lon() != null && last.lat() != null) {
+            clearing.setLocation(
+                    new ReportedLocation(new Location(last.lon(), last.lat())).toRecord(/* shown= */ false));
+        }
+        if (last.geofence() != null) {
+            clearing.setGeofence(last.geofence());
+        }
+        return clearing.build();
+    }
+
+    /** Closes the connections to Kafka. The next call of {@link #apply} opens new ones. */
+    @Override
+    public void close() {
+        if (producer != null) {
+            producer.close(Duration.ZERO);
+            producer = null;
+        }
+        if (sink != null) {
+            sink.close();
+            sink = null;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.hereabouts.connectors.source.feed;
+
+import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.replay.FeedItem;
+import io.hereabouts.connectors.replay.FeedListing;
+import io.hereabouts.connectors.replay.FeedListing.UnusableException;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.model.text.Excerpt;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.guess.ListRule;
+import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import java.util.Collection;
+import java.util.function.Consumer;
+
+/** Chooses a mapping for a feed from the ready rules. Stateless. */
+final class ReadyMappings {
+
+    private static final int SAMPLES = 3;
+    private static final int MAX_SAMPLE_LENGTH = 200;
+
+    private ReadyMappings() {}
+
+    /**
+     * Returns the first ready rule that finds its list in an answer, and reads a position or a field from an item,
+     * unless the list is empty.
+     *
+     * @param out receives the rule and a sample of its output
+     * @throws ConnectorException if no rule fits
+     */
+    static RowMapping fitting(byte[] answer, long now, Consumer<String> out) throws ConnectorException {
+        StringBuilder hints = new StringBuilder();
+        for (ListRule rule : ListRule.all()) {
+            try {
+                RowMapping mapping = RowMapping.parseForFeed(rule.mapping());
+                Collection<FeedItem> items =
+                        FeedListing.of(mapping, answer, now).items().values();
+                if (items.isEmpty() || items.stream().anyMatch(ReadyMappings::hasContent)) {
+                    out.accept("The ready rule '" + rule.format()
+                            + "' fits. To change it, save these lines for --mapping:");
+                    rule.mapping().lines().forEach(line -> out.accept("  " + line));
+                    out.accept(items.isEmpty() ? "The feed lists no items at present." : "Its first publications are:");
+                    items.stream().limit(SAMPLES).forEach(item -> out.accept("  " + describe(item)));
+                    return mapping;
+                }
+                hints.append("\n  " + rule.format() + ": the items have none of the rule's fields. If they describe"
+                        + " places, load them with 'hereabouts world import'");
+            } catch (UnusableException e) {
+                hints.append(e.hasList() ? "\n  " + rule.format() + ": " + e.getMessage() : "");
+            } catch (InvalidDocumentException e) {
+                throw new IllegalStateException("The ready rule '" + rule.format() + "' is no valid mapping", e);
+            }
+        }
+        throw new ConnectorException("no ready rule fits the answer, so nothing was published. The ready rules read the"
+                + " stations and vehicles of GBFS, the vehicle positions of GTFS Realtime, and GeoJSON features. For"
+                + " another feed, give --mapping; see docs/guides/feeds.md" + hints);
+    }
+
+    private static boolean hasContent(FeedItem item) {
+        return item.metadata().location() != null || !item.payload().equals("{}");
+    }
+
+    private static String describe(FeedItem item) {
+        Metadata read = item.metadata();
+        ReportedLocation at = read.location();
+        return item.key().topic() + " entity=" + item.key().entity()
+                + (at == null
+                        ? ""
+                        : " location=" + at.location().lon() + ","
+                                + at.location().lat())
+                + (read.time().isEmpty()
+                        ? ""
+                        : " time=" + Timestamps.format(read.time().getAsLong()))
+                + " " + Excerpt.of(item.payload(), MAX_SAMPLE_LENGTH);
+    }
+}
