@@ -83,6 +83,7 @@ nav:
       - Track devices:
           - guides/devices.md
           - guides/brokers.md
+          - guides/feeds.md
           - guides/alerts.md
           - guides/aggregates.md
           - guides/state.md

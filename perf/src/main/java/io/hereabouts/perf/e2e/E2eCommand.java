@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             TrackerBenchmark.class,
             RecordingBenchmark.class,
             ListsBenchmark.class,
+            FeedBenchmark.class,
             FleetBenchmark.class,
             SessionsBenchmark.class,
             RestartBenchmark.class,

@@ -1,0 +1,94 @@
+package io.hereabouts.connectors.source.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.replay.FeedListing;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.testkit.data.PublishedData;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReadyMappingsTest {
+
+    private final List<String> out = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    stations | {"station_id": 7, "num_bikes_available": 4}        | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
+                    stations | {"station_id": "7", "num_vehicles_available": 4}   | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
+                    bikes    | {"bike_id": "b", "lon": 8.6, "lat": 49.4}          | bike/b location=8.6,49.4 time=2024-03-01T10:15
+                    vehicles | {"vehicle_id": "b", "is_reserved": true, "last_reported": "2024-03-01T09:00:00Z"} | bike/b time=2024-03-01T09:00
+                    """)
+    void shouldReadGbfs(String list, String item, String sample) throws Exception {
+        fit("{\"last_updated\": 1709288100, \"data\": {\"" + list + "\": [" + item + "]}}");
+
+        assertThat(out.get(0)).startsWith("The ready rule 'GBFS 2 and 3");
+        assertThat(out.get(out.size() - 1)).contains(" entity=" + sample);
+    }
+
+    @Test
+    void shouldPrintAMappingThatReadsTheSameItems() throws Exception {
+        String answer =
+                """
+                {"features": [{"properties": {"id": "r1", "lanes": 2},
+                  "geometry": {"type": "LineString", "coordinates": [[8, 49], [9, 49]]}}]}""";
+        fit(answer);
+        RowMapping saved = RowMapping.parseForFeed(String.join("\n", out.subList(1, out.size() - 2)));
+
+        assertThat(out.get(out.size() - 1))
+                .isEqualTo("  readings/feature/r1 entity=feature/r1 location=8.5,49.0 {\"id\":\"r1\",\"lanes\":2}");
+        assertThat(FeedListing.of(saved, answer.getBytes(UTF_8), 0).items().keySet())
+                .containsExactly(new RetainedKey("readings/feature/r1", "feature/r1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"error\": \"no key\"}",
+                "{\"last_updated\": 1709288100, \"data\": {\"stations\": [{\"station_id\": 7, \"lat\": 49, \"lon\": 8}]}}",
+                "{\"features\": [{\"id\": 1, \"geometry\": {\"type\": \"Point\", \"coordinates\": [391000, 5820000]}}]}",
+                // These bytes are valid Protocol Buffers, with two unknown fields.
+                "hi x"
+            })
+    void shouldSayThatNoRuleFits(String answer) {
+        assertThatThrownBy(() -> fit(answer)).hasMessageStartingWith("no ready rule fits");
+        assertThat(out).isEmpty();
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldReadAllOfBerlinsRoadworks() throws Exception {
+        Path file = PublishedData.require("feeds").resolve("feeds/berlin-roadworks-2023-02-06.geojson.gz");
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            byte[] answer = in.readAllBytes();
+
+            FeedListing listing = FeedListing.of(ReadyMappings.fitting(answer, 0, out::add), answer, 0);
+
+            assertThat(listing.firstProblem()).isNull();
+            assertThat(listing.items().values()).hasSize(228).allSatisfy(item -> {
+                assertThat(item.metadata().location()).isNotNull();
+                assertThat(item.payload()).startsWith("{\"id\":");
+            });
+        }
+    }
+
+    private void fit(String answer) throws ConnectorException {
+        ReadyMappings.fitting(answer.getBytes(UTF_8), 0, out::add);
+    }
+}

@@ -1,0 +1,431 @@
+package io.hereabouts.system;
+
+import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.transit.realtime.GtfsRealtime;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.cli.Hereabouts;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.kafka.TopicFollower;
+import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.system.FeedServer.Fault;
+import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.mqtt.MqttPackets;
+import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Jvm;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code hereabouts source URL} in a process of its own against a real HTTP server. */
+@SuppressWarnings("NullAway.Init")
+class FeedSourceIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern READY = Pattern.compile("source ready: .*:(\\d+)\\R");
+
+    @TempDir
+    Path directory;
+
+    /** The latest state of each entity, and the last result of the aggregate for each place. */
+    private final Map<String, EntityState> states = new ConcurrentHashMap<>();
+
+    private final Map<String, JsonNode> results = new ConcurrentHashMap<>();
+    private final TrackerEvents events = new TrackerEvents();
+    private final List<ChildProcess> sources = new ArrayList<>();
+    private Cluster cluster;
+    private FeedServer server;
+    private EmbeddedStack stack;
+
+    @BeforeEach
+    void createTopics() throws Exception {
+        cluster = new Cluster(directory, 2);
+        server = cluster.add(new FeedServer());
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        assertThat(sources).allSatisfy(source -> assertThat(source.output()).doesNotContain(FeedServer.KEY));
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldShowEachOfOslosAnswersAndPublishOnlyChangesThroughFaultsAndKills() throws Exception {
+        Path feeds = PublishedData.require("feeds").resolve("feeds");
+        List<PhysicalEntity> world = new ArrayList<>(List.of(
+                place("area/west", "POLYGON ((10 59, 10.74 59, 10.74 61, 10 61, 10 59))"),
+                place("area/east", "POLYGON ((10.74 59, 11 59, 11 61, 10.74 61, 10.74 59))")));
+        Map<String, String> areas = new HashMap<>();
+        Files.readAllLines(feeds.resolve("oslo-station-information.csv")).stream()
+                .skip(1)
+                .forEach(line -> {
+                    String[] row = line.split(",");
+                    String lon = row[row.length - 2];
+                    world.add(place("station/" + row[0], "POINT (" + lon + " " + row[row.length - 3] + ")"));
+                    areas.put("station/" + row[0], Double.parseDouble(lon) < 10.74 ? "area/west" : "area/east");
+                });
+        start(
+                """
+                aggregates:
+                  bikes:
+                    for: {stages: [{categories: [area]}]}
+                    members: {stages: [{references: ['{id}'], categories: [station]}]}
+                    fields: {bikes: {sum: payload.bikes}}
+                    every: 1
+                """,
+                world);
+        List<Mqtt5Publish> published = Collections.synchronizedList(new ArrayList<>());
+        cluster.add(MqttTestClient.connected(stack.mqttPort(), "counter", published::add))
+                .subscribe("readings/#", AT_LEAST_ONCE);
+        String file = feeds.resolve("oslo-station-status-2023-08-11.ndjson.xz").toString();
+        List<String> answers =
+                Command.run(List.of("xz", "-dc", file)).requireSuccess().lines().toList();
+        long begin = Instant.now().getEpochSecond();
+        ChildProcess source = null;
+        for (int poll = 0; poll < answers.size(); poll++) {
+            ObjectNode answer = (ObjectNode) JSON.readTree(answers.get(poll));
+            server.serve(JSON.writeValueAsBytes(answer.put("ttl", 0).put("last_updated", begin - 100 + poll)));
+            if (source == null) {
+                source = ready(source());
+            }
+            server.awaitPoll();
+            if (poll % 8 == 4 && poll / 8 < Fault.values().length) {
+                server.fail(Fault.values()[poll / 8]);
+                server.awaitPoll();
+            } else if (poll % 30 == 15) {
+                source.kill();
+                source = null;
+            }
+            Map<String, String> counts = new HashMap<>();
+            Map<String, Integer> sums = new HashMap<>();
+            for (JsonNode station : answer.at("/data/stations")) {
+                String id = "station/" + station.get("station_id").asText();
+                counts.put(id, station.get("num_bikes_available") + " " + station.get("num_docks_available"));
+                if (areas.containsKey(id)) {
+                    sums.merge(areas.get(id), station.get("num_bikes_available").asInt(), Integer::sum);
+                }
+            }
+            eventually(() -> {
+                assertThat(values("station/", station -> station.get("bikes") + " " + station.get("docks")))
+                        .isEqualTo(counts);
+                assertThat(resultsOf("bikes")).isEqualTo(sums);
+            });
+        }
+
+        assertThat(server.notModified).hasPositiveValue();
+        assertThat(List.of(total("changed"), total("removed"), total("bad"))).containsExactly(6_194, 0, 0);
+        // On a slow machine, the run lasts long enough for unchanged stations to be published again.
+        long refreshes = (Instant.now().getEpochSecond() - begin) / 300;
+        eventually(() -> assertThat((long) published.size()).isBetween(6_194L, 6_194 + 264 * refreshes));
+    }
+
+    @Test
+    void shouldLeaveNoGhostWhenItIsKilledInTheMiddleOfAPoll() throws Exception {
+        start(
+                """
+                collections: {town: {geofences: {stages: [{categories: [town]}]}, topic: 'readings/#'}}
+                aggregates: {bikes: {collection: town, every: 1}}
+                alarms: {empty: {topic: 'readings/#', raise: payload.range < 10}}
+                """,
+                List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
+        MqttTestClient rider = cluster.add(MqttTestClient.connected(stack.mqttPort(), "rider"));
+        rider.subscribe("readings/bike/a0", AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)");
+        rider.subscribe("readings/bike/b0", AT_LEAST_ONCE);
+        server.serve(scooters("a", 2));
+        ChildProcess first = ready(source());
+        eventually(() -> assertThat(resultsOf("reporting")).containsEntry("town/1", 2));
+
+        server.serve(scooters("b", 15_000));
+        await().pollInterval(Duration.ofMillis(2))
+                .atMost(TIMEOUT)
+                .until(() -> rider.received().size() >= 3);
+        first.kill();
+        server.fail(Fault.NO_LIST);
+        ChildProcess second = source();
+        server.awaitPoll();
+        server.serve(scooters("c", 3));
+        ready(second);
+
+        Set<String> listed = Set.of("bike/c0", "bike/c1", "bike/c2");
+        eventually(() -> {
+            assertThat(values("bike/", JsonNode::toString).keySet()).isEqualTo(listed);
+            assertThat(resultsOf("reporting")).containsEntry("town/1", 3);
+            assertThat(retainedEntities()).isEqualTo(listed);
+            assertThat(events.byEntity(event -> event.get("event").asText()
+                                    + event.path("reason").asText())
+                            .get("bike/a0"))
+                    .containsExactly("enter", "raised", "clearedremoved", "exitremoved");
+        });
+        assertThat(rider.payloads().subList(0, 2))
+                .as("a0 and its removal")
+                .map(String::isEmpty)
+                .containsExactly(false, true);
+        assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds())).hasSize(3);
+    }
+
+    @Test
+    void shouldReportAnOutageAndKeepItsKeyToItself() throws Exception {
+        server.serve(scooters("a", 2));
+        ChildProcess source = ready(source());
+        Matcher ready = READY.matcher(source.output());
+        assertThat(ready.find()).isTrue();
+        Http http = new Http(Integer.parseInt(ready.group(1)));
+
+        server.fail(Fault.HTML);
+        eventually(() -> assertThat(source.output()).containsPattern("Lost the feed at http://.*an HTML page"));
+        assertThat(http.get("/health/ready").body()).contains("an HTML page").doesNotContain(FeedServer.KEY);
+        assertThat(List.of(http.status("/health/ready"), http.status("/health/live")))
+                .containsExactly(503, 200);
+        assertThat(http.metrics()).containsEntry("hereabouts_source_feed_up", 0.0);
+        server.serve(scooters("a", 1));
+
+        eventually(
+                () -> assertThat(source.output()).contains("is back after", "listed 1, changed 0, removed 1, bad 0"));
+        assertThat(http.status("/health/ready")).isEqualTo(200);
+        assertThat(http.get("/metrics").body()).doesNotContain(FeedServer.KEY);
+        assertThat(ProcessHandle.current()
+                        .descendants()
+                        .map(process -> process.info().commandLine().orElse("")))
+                .noneMatch(line -> line.contains(FeedServer.KEY));
+    }
+
+    @Test
+    void shouldPublishNothingIfNoReadyRuleFits() throws Exception {
+        server.fail(Fault.NO_LIST);
+
+        ChildProcess source = source();
+
+        assertThat(source.awaitExit(TIMEOUT)).isEqualTo(1);
+        assertThat(source.output()).contains("no ready rule fits", "--mapping");
+        assertThat(TopicValues.of(cluster.kafka, cluster.topics.publications())).isEmpty();
+    }
+
+    @Test
+    void shouldNotRetainMoreOnAnEdgeThanItsLimitAllows() throws Exception {
+        cluster.startStack(List.of(), "edge.retained-bytes=100000");
+        server.serve(scooters("a", 1_000));
+
+        ready(source());
+
+        eventually(() -> assertThat(cluster.count("hereabouts.edge.ignored", "reason", "retained_full")
+                        + cluster.meters.get("hereabouts.edge.retained").gauge().value())
+                .isEqualTo(1_000));
+        assertThat(cluster.meters.get("hereabouts.edge.retained.bytes").gauge().value())
+                .isBetween(90_000.0, 100_000.0);
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldGiveAustinsBusesTheSameVisitsAsTheirReplay() throws Exception {
+        Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
+        start(
+                "collections: {districts: {geofences: {stages: [{categories: [district]}]}}}",
+                Austin.districts(austin.resolve("council-districts.geojson.gz")));
+        List<String[]> positions = Austin.positions(austin);
+        Map<String, String[]> fleet = new TreeMap<>();
+        Set<String> unseen = new HashSet<>();
+        server.serve(vehiclePositions(fleet.values()));
+        ready(source());
+        for (String[] row : positions) {
+            // A feed has only the last fix of each bus, so it is polled before a bus reports again.
+            if (!unseen.add(row[0])) {
+                server.serve(vehiclePositions(fleet.values()));
+                server.awaitPoll();
+                unseen.retainAll(Set.of(row[0]));
+            }
+            fleet.put(row[0], row);
+        }
+        server.serve(vehiclePositions(fleet.values()));
+        server.awaitPoll();
+        Austin.replay(positions, 1, cluster.kafka, cluster.topics, directory).join();
+
+        eventually(() -> {
+            Map<Boolean, List<String>> visits = events.all().stream()
+                    .collect(Collectors.partitioningBy(
+                            event -> event.has("replayed"),
+                            Collectors.mapping(
+                                    event -> Stream.of("entity", "time", "event", "geofence", "since")
+                                            .map(key -> event.path(key).asText())
+                                            .collect(Collectors.joining(" ")),
+                                    Collectors.toList())));
+            assertThat(visits.get(false))
+                    .hasSizeGreaterThan(1_000)
+                    .containsExactlyInAnyOrderElementsOf(visits.get(true));
+        });
+    }
+
+    private static byte[] vehiclePositions(Collection<String[]> rows) {
+        GtfsRealtime.FeedMessage.Builder feed = GtfsRealtime.FeedMessage.newBuilder();
+        feed.getHeaderBuilder()
+                .setGtfsRealtimeVersion("2.0")
+                .setTimestamp(Instant.now().getEpochSecond());
+        for (String[] row : rows) {
+            var vehicle =
+                    feed.addEntityBuilder().setId("e" + feed.getEntityCount()).getVehicleBuilder();
+            vehicle.setTimestamp(OffsetDateTime.parse(row[1]).toEpochSecond())
+                    .getVehicleBuilder()
+                    .setId(row[0]);
+            vehicle.getPositionBuilder().setLatitude(Float.parseFloat(row[5])).setLongitude(Float.parseFloat(row[6]));
+        }
+        return feed.build().toByteArray();
+    }
+
+    /** Returns vehicles in GBFS. The first has an empty battery. */
+    private static byte[] scooters(String prefix, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"bike_id\": \"" + prefix + i
+                        + "\", \"lon\": 8.6, \"lat\": 49.4, \"current_range_meters\": " + 100 * i + "}")
+                .collect(Collectors.joining(
+                        ",",
+                        "{\"last_updated\": " + Instant.now().getEpochSecond() + ", \"data\": {\"bikes\": [",
+                        "]}}"))
+                .getBytes(UTF_8);
+    }
+
+    private static PhysicalEntity place(String id, String wkt) {
+        Category category = Category.of(id.substring(0, id.indexOf('/')));
+        return new PhysicalEntity(EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(category)));
+    }
+
+    private void start(String rules, List<PhysicalEntity> world) throws Exception {
+        cluster.applyRules(rules);
+        stack = cluster.startStack(world);
+        cluster.add(MqttTestClient.connected(stack.mqttPort(), "events", events))
+                .subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
+        cluster.add(MqttTestClient.connected(
+                        stack.mqttPort(),
+                        "results",
+                        result -> results.put(
+                                MqttPackets.propertyValue(result, "entity"), json(result.getPayloadAsBytes()))))
+                .subscribe("$hereabouts/aggregates/#", AT_LEAST_ONCE);
+        stack.startTracker(cluster.meters);
+        TopicReader reader = TopicReader.open(cluster.kafka.committedConsumer("states"));
+        cluster.add(TopicFollower.of(
+                        reader.assign(cluster.topics.state()),
+                        record -> states.compute(new String(record.key(), UTF_8), (id, old) -> state(record.value()))))
+                .start();
+    }
+
+    private ChildProcess source() throws IOException {
+        Path headers = Files.writeString(directory.resolve("key.txt"), "X-Key: " + FeedServer.KEY + "\n");
+        ChildProcess source = cluster.add(Jvm.of("source", Hereabouts.class)
+                .small(256)
+                .environment(Map.of(
+                        "FEED_KEY", FeedServer.KEY,
+                        "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", cluster.kafka.bootstrapServers(),
+                        "HEREABOUTS_TOPICS_PREFIX", cluster.topics.prefix(),
+                        "HEREABOUTS_TOPICS_PARTITIONS", String.valueOf(cluster.topics.partitions())))
+                .arguments("source", server.url(), "--every=50ms", "--header-file", headers)
+                .quiet()
+                .start());
+        sources.add(source);
+        return source;
+    }
+
+    private static ChildProcess ready(ChildProcess source) {
+        await().atMost(TIMEOUT).until(() -> READY.matcher(source.output()).find() || !source.isAlive());
+        assertThat(source.output()).containsPattern(READY);
+        return source;
+    }
+
+    /** Adds up one of the counts that the sources have printed for each poll. */
+    private int total(String count) {
+        return sources.stream()
+                .flatMap(source -> Pattern.compile(", " + count + " (\\d+)")
+                        .matcher(source.output())
+                        .results())
+                .mapToInt(found -> Integer.parseInt(found.group(1)))
+                .sum();
+    }
+
+    private Map<String, String> values(String prefix, Function<JsonNode, String> text) {
+        Map<String, String> values = new HashMap<>();
+        states.forEach((id, state) -> {
+            if (id.startsWith(prefix)) {
+                ByteBuffer payload = state.getPayloads().get(0).getPayload().duplicate();
+                values.put(id, text.apply(json(UTF_8.decode(payload).toString().getBytes(UTF_8))));
+            }
+        });
+        return values;
+    }
+
+    private Map<String, Integer> resultsOf(String field) {
+        return results.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, result -> result.getValue()
+                .path(field)
+                .asInt()));
+    }
+
+    private Set<String> retainedEntities() {
+        return CompactedView.of(cluster.kafka, cluster.topics.retained()).keySet().stream()
+                .filter(key -> key.contains("readings/"))
+                .map(key -> key.substring(key.indexOf('\0') + 1))
+                .collect(Collectors.toSet());
+    }
+
+    private static @Nullable EntityState state(byte @Nullable [] value) {
+        try {
+            return value == null ? null : Framing.decode(value, EntityState.class);
+        } catch (UndecodableException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static JsonNode json(byte[] bytes) {
+        try {
+            return JSON.readTree(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(TIMEOUT).untilAsserted(assertion);
+    }
+}
