@@ -54,15 +54,16 @@ final class DevicesCheck {
         }
     }
 
-    /** Returns one line of advice, followed by YAML that can be pasted below the key {@code publish}. */
+    /** Returns one line of advice, followed by YAML that can be pasted below {@code publish}. Drafts are comments. */
     static String describe(List<RuleGuess> guesses) {
         List<String> lines = new ArrayList<>();
         lines.add("some messages have no entity; if they come from devices, add these rules to 'publish':");
         for (RuleGuess guess : guesses.subList(0, Math.min(guesses.size(), MAX_SHOWN))) {
             SampleMessage message = guess.samples().get(0).message();
             Preview preview = guess.samples().get(0).preview();
-            lines.add("  - " + guess.yaml());
+            lines.add((guess.refusal() == null ? "  - " : "  # - ") + guess.yaml());
             Stream.of(
+                            Stream.ofNullable(guess.refusal()),
                             Stream.of(Plural.of(guess.messages(), "message", "messages") + ", such as one on "
                                     + message.topic() + " from client " + message.client() + "."),
                             values(preview).stream(),

@@ -37,6 +37,18 @@ class DevicesCheckTest {
         assertThat(hint).doesNotContain("\u202e").endsWith("The console lists 1 more rule.");
     }
 
+    @Test
+    void shouldPrintADraftAsAComment() throws Exception {
+        String hint = DevicesCheck.describe(
+                RuleGuess.of(List.of(message("feed", "{\"vans\": [{\"id\": 1}]}"), message("gps/7", "{}"))));
+
+        assertThat(hint).contains("  # - {topic: 'feed', each: /vans", "# The payload has a list at /vans");
+        assertThat(RuleSet.parse("publish:" + hint.substring(hint.indexOf('\n')), DescriptorLimits.DEFAULT)
+                        .devices()
+                        .publish())
+                .hasSize(1);
+    }
+
     private static Unrecognized message(String topic, String payload) {
         return new Unrecognized(
                 new SampleMessage(topic, "van7", "", "2024-03-01T10:15:00Z", payload, false, false), 1, null);

@@ -16,8 +16,32 @@ import java.util.Base64;
 public record SampleMessage(
         String topic, String client, String user, String at, String payload, boolean binary, boolean truncated) {
 
+    /** The size up to which an edge keeps every payload whole. A longer payload is called large. */
+    public static final int SMALL_PAYLOAD_BYTES = 8 << 10;
+
     /** The size of the largest payload that an edge keeps whole. */
-    public static final int MAX_PAYLOAD_BYTES = 8 << 10;
+    public static final int MAX_PAYLOAD_BYTES = 1 << 20;
+
+    /** The limit on all large payloads together, both in an edge and in an answer. */
+    public static final int LARGE_PAYLOADS_BYTES = 2 << 20;
+
+    /** What is kept of a payload that is too large. No rule can be tried on a part, so it is only for display. */
+    public static final int EXCERPT_BYTES = 256;
+
+    /** Returns the same message with another payload. */
+    public SampleMessage withText(String text) {
+        return new SampleMessage(topic, client, user, at, text, /* binary= */ false, /* truncated= */ false);
+    }
+
+    /** Returns whether the payload is or was large. */
+    public boolean exceedsSmallSize() {
+        return truncated || payload.length() > (binary ? (SMALL_PAYLOAD_BYTES + 2) / 3 * 4 : SMALL_PAYLOAD_BYTES);
+    }
+
+    SampleMessage excerpt() {
+        String start = payload.substring(0, payload.offsetByCodePoints(0, EXCERPT_BYTES));
+        return new SampleMessage(topic, client, user, at, start, binary, /* truncated= */ true);
+    }
 
     /**
      * Decodes {@link #payload}.

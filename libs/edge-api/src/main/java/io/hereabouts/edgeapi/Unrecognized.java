@@ -1,5 +1,8 @@
 package io.hereabouts.edgeapi;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,4 +19,19 @@ public record Unrecognized(SampleMessage message, long count, @Nullable Failure 
      * @param pattern the {@code topic} of the rule
      */
     public record Failure(String pattern, String reason) {}
+
+    /** Truncates the large payloads that, in this order and as JSON, exceed {@link SampleMessage#LARGE_PAYLOADS_BYTES}. */
+    public static List<Unrecognized> withinLimit(List<Unrecognized> messages) {
+        List<Unrecognized> limited = new ArrayList<>();
+        int left = SampleMessage.LARGE_PAYLOADS_BYTES;
+        for (Unrecognized each : messages) {
+            SampleMessage message = each.message;
+            int bytes = message.exceedsSmallSize() && !message.truncated()
+                    ? JsonStringEncoder.getInstance().quoteAsUTF8(message.payload()).length
+                    : 0;
+            limited.add(bytes > left ? new Unrecognized(message.excerpt(), each.count, each.failure) : each);
+            left -= bytes > left ? 0 : bytes;
+        }
+        return limited;
+    }
 }

@@ -28,7 +28,8 @@ public final class JsonColumns {
         return column.startsWith("/") ? column : pointer("", column);
     }
 
-    private static String pointer(String parent, String name) {
+    /** Appends the name of a field to a JSON Pointer. */
+    public static String pointer(String parent, String name) {
         return parent + "/" + name.replace("~", "~0").replace("/", "~1");
     }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Topic names that differ only in ids, such as {@code gps/van17} and {@code gps/van18}, form a <em>group</em>, which
  * keeps a few recent messages. If there are too many groups, the ones that have most in common with other groups are
- * evicted. A flood from one user or client, or on related topic names, therefore evicts only its own groups.
+ * evicted. A flood from one user or client, or on related topic names, therefore evicts only its own groups. A
+ * group keeps only its latest large payload whole, and large payloads are truncated in the order of eviction.
  *
  * <p>Thread-safe. Adding a message never waits for another thread, and copies no payload. In return, a message can be
  * missed if another thread changes the same group, or evicts groups, at the same moment.
@@ -49,12 +50,20 @@ public final class UnrecognizedMessages {
     /** The limit on the sum of the lengths of a message's topic name, client id and user name. */
     private static final int MAX_NAME_CHARACTERS = 1_024;
 
-    /** What is kept of a payload that is too large. No rule can be tried on a part, so it is only for display. */
-    private static final int EXCERPT_BYTES = 256;
-
     /** @param count the number of messages that this one has replaced, plus one */
     private record Sample(
-            String topic, String client, String user, long time, ByteBuffer payload, boolean isCut, long count) {}
+            String topic, String client, String user, long time, ByteBuffer payload, boolean isCut, long count) {
+
+        int largeBytes() {
+            return payload.remaining() > SampleMessage.SMALL_PAYLOAD_BYTES ? payload.remaining() : 0;
+        }
+
+        Sample cut() {
+            ByteBuffer start = payload.slice(payload.position(), SampleMessage.EXCERPT_BYTES);
+            ByteBuffer copy = ByteBuffer.allocate(start.remaining()).put(start).flip();
+            return new Sample(topic, client, user, time, copy, /* isCut= */ true, count);
+        }
+    }
 
     /** @param shared the sum of the numbers of groups that have each of this group's traits */
     private record Ranked(Group group, int shared, long time) {}
@@ -65,6 +74,9 @@ public final class UnrecognizedMessages {
     private final Map<Long, Group> groups = new ConcurrentHashMap<>();
     private final Lock evicting = new ReentrantLock();
     private volatile long rulesChangedAt = Long.MIN_VALUE;
+
+    /** An upper bound of the bytes of the large payloads. Guarded by {@link #evicting}. */
+    private long largeBytes;
 
     /**
      * @param rules supplies the current rules
@@ -101,6 +113,30 @@ public final class UnrecognizedMessages {
             group = new Group(key, topic, client, user);
             group.add(topic, client, user, now, payload);
             groups.putIfAbsent(key, group);
+        }
+        if (group != null && payload.remaining() > SampleMessage.SMALL_PAYLOAD_BYTES) {
+            limitLargePayloads(group, now);
+        }
+    }
+
+    private void limitLargePayloads(Group changed, long now) {
+        if (!evicting.tryLock()) {
+            changed.cutLargePayloads();
+            return;
+        }
+        try {
+            largeBytes += changed.largeBytes();
+            if (largeBytes > SampleMessage.LARGE_PAYLOADS_BYTES) {
+                largeBytes = 0;
+                for (Group group : rarestFirst(now)) {
+                    if (largeBytes + group.largeBytes() > SampleMessage.LARGE_PAYLOADS_BYTES) {
+                        group.cutLargePayloads();
+                    }
+                    largeBytes += group.largeBytes();
+                }
+            }
+        } finally {
+            evicting.unlock();
         }
     }
 
@@ -177,7 +213,7 @@ public final class UnrecognizedMessages {
                 examined.ifPresentOrElse(listed::add, () -> group.remove(sample));
             }
         }
-        return listed;
+        return Unrecognized.withinLimit(listed);
     }
 
     private Optional<Unrecognized> examine(Sample sample) {
@@ -240,14 +276,27 @@ public final class UnrecognizedMessages {
         void add(String topic, String client, String user, long time, ByteBuffer payload) {
             int slot = slotFor(topic, client);
             Sample replaced = slots.get(slot);
-            boolean isCut = payload.remaining() > SampleMessage.MAX_PAYLOAD_BYTES;
-            ByteBuffer kept = isCut
-                    ? ByteBuffer.allocate(EXCERPT_BYTES)
-                            .put(payload.slice(payload.position(), EXCERPT_BYTES))
-                            .flip()
-                    : payload;
             long count = replaced == null ? 1 : replaced.count() + 1;
-            slots.lazySet(slot, new Sample(topic, client, user, time, kept, isCut, count));
+            Sample sample = new Sample(topic, client, user, time, payload, /* isCut= */ false, count);
+            if (sample.largeBytes() > SampleMessage.MAX_PAYLOAD_BYTES) {
+                sample = sample.cut();
+            } else if (sample.largeBytes() > 0) {
+                cutLargePayloads();
+            }
+            slots.lazySet(slot, sample);
+        }
+
+        int largeBytes() {
+            return all().stream().mapToInt(Sample::largeBytes).sum();
+        }
+
+        void cutLargePayloads() {
+            for (int slot = 0; slot < SAMPLES_PER_GROUP; slot++) {
+                Sample sample = slots.get(slot);
+                if (sample != null && sample.largeBytes() > 0) {
+                    slots.compareAndSet(slot, sample, sample.cut());
+                }
+            }
         }
 
         /**

@@ -3,14 +3,18 @@ package io.hereabouts.bridge.devices;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +109,42 @@ class UnrecognizedMessagesTest {
 
         add("big", "a", "", LARGE);
         assertThat(messages.list()).singleElement().matches(each -> each.failure() != null);
+    }
+
+    @Test
+    void shouldKeepTheLatestLargePayloadOfAGroupWhole() {
+        add("feed", "a", "", "1".repeat(100_000));
+        add("feed", "a", "", "2".repeat(100_000));
+        add("feed", "a", "", "small");
+
+        assertThat(messages.list())
+                .map(each -> each.message().payload().length())
+                .containsExactly(256, 100_000, 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"97, 8193", "97, 50000", "97, 1048576", "28, 1048576", "0, 1048576"})
+    void shouldKeepAFeedWholeAndBoundMemoryAndAnswerDuringAFloodOfLargePayloads(byte content, int size)
+            throws Exception {
+        List<WeakReference<byte[]>> flood = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            byte[] payload = new byte[size];
+            Arrays.fill(payload, content);
+            flood.add(new WeakReference<>(payload));
+            messages.add("flood/" + (char) ('a' + i % 10) + (char) ('a' + i / 10), "m", "", ByteBuffer.wrap(payload));
+            if (i == 100) {
+                add("feed", "city", "", "x".repeat(500_000));
+            }
+        }
+
+        System.gc();
+        List<Unrecognized> listed = messages.list();
+
+        assertThat(flood.stream().filter(each -> !each.refersTo(null)).count() * size)
+                .isLessThan(SampleMessage.LARGE_PAYLOADS_BYTES);
+        assertThat(new ObjectMapper().writeValueAsBytes(listed).length)
+                .isLessThan(SampleMessage.LARGE_PAYLOADS_BYTES + 300_000);
+        assertThat(listed.get(0).message().payload().length()).isEqualTo(500_000);
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -202,6 +203,24 @@ class KnownFormatsIT {
         await().until(() -> api.expect(200, "GET", "devices/unrecognized", "")
                 .path("problems")
                 .isEmpty());
+    }
+
+    @Test
+    void shouldOfferToEditButNotToAcceptARuleForALargeListOfAnUnknownFormat() throws Exception {
+        String feed = IntStream.range(0, 2_000)
+                .mapToObj("\"P%d\": {\"lat\": 49.4, \"lon\": 8.6, \"free\": 3}"::formatted)
+                .collect(Collectors.joining(",", "{\"garages\": {", "}}"));
+        publish("feed", "parking", feed.getBytes(UTF_8));
+        try (Browser browser = new Browser()) {
+            browser.follow(console + "#view=rules");
+            browser.sees("#unrecognized", "has a list at /garages", "garage/P0");
+            browser.sees("#unrecognized .chips:has(> button.primary:first-child + button + span)", "Edit", "Ignore");
+
+            browser.press("#unrecognized", "Edit");
+            browser.sees("dialog.sheet .reading", "gives 2,000 new publications");
+            browser.press("dialog.sheet", "Save");
+            browser.sees("#rules-list", "Publishes each item of /garages");
+        }
     }
 
     private String doctor() {

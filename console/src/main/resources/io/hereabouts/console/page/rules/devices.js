@@ -60,7 +60,8 @@ async function save(topic, keys, outcome, before) {
 }
 
 /** @param {RuleGuess} guess */
-function actions({ topic, rule, failure, samples: [{ message: sample }] }) {
+function actions({ topic, rule, failure, refusal, samples: [{ message: sample }] }) {
+    const isAcceptable = Boolean(rule.entity) && !refusal;
     const stored = failure == null ? undefined : findRule(book.rules, { key: 'publish', name: topic });
     const accepted = `Saved ${topic}. Its devices appear under Now with their next message.`;
     if (stored) {
@@ -72,14 +73,14 @@ function actions({ topic, rule, failure, samples: [{ message: sample }] }) {
             )) && save(topic, rule, accepted, stored.keys);
         return [
             button('button.primary', 'Edit the stored rule', () => editRule(FORMS.device, { stored, sample })),
-            rule.entity && button('button', 'Replace it by the guess', replace),
+            isAcceptable && button('button', 'Replace it by the guess', replace),
         ];
     }
     const ignore = () => save(topic, { topic }, `Saved a rule that leaves ${topic} without an entity.`);
     const isSaving = attempt?.topic === topic && !attempt.refusal;
     return [
-        rule.entity && button('button.primary', 'Accept', () => save(topic, rule, accepted)),
-        button('button', 'Edit', () => editRule(FORMS.device, { keys: rule, sample })),
+        isAcceptable && button('button.primary', 'Accept', () => save(topic, rule, accepted)),
+        button(refusal ? 'button.primary' : 'button', 'Edit', () => editRule(FORMS.device, { keys: rule, sample })),
         button('button', 'Ignore', ignore),
         h('span.hint', { role: 'status' }, isSaving && 'Saving…'),
     ];
@@ -87,7 +88,7 @@ function actions({ topic, rule, failure, samples: [{ message: sample }] }) {
 
 /** @param {RuleGuess} guess */
 function card(guess) {
-    const { topic, messages, last, yaml, doubts, samples } = guess;
+    const { topic, messages, last, refusal, yaml, doubts, samples } = guess;
     const [{ message, preview }] = samples;
     const isCut = message.truncated || message.payload.length > MAX_PAYLOAD;
     const others = [...new Set(samples.map((each) => each.message.topic))].slice(1);
@@ -114,12 +115,13 @@ function card(guess) {
         ),
         h(
             'div.stack',
+            refusal && h('p.warning', h('b', refusal)),
             doubts.map((doubt) => h('p.warning', doubt)),
         ),
         h('p.error', { role: 'alert' }, attempt?.topic === topic && attempt.refusal),
         isEditable()
             ? h('div.chips', actions(guess))
-            : h('p.hint', 'To accept this rule, add it under "publish" in the file of rules.'),
+            : h('p.hint', `To use this rule, ${refusal ? 'edit and add' : 'add'} it under "publish" in the file of rules.`),
     );
 }
 

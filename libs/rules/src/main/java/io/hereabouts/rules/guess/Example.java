@@ -55,7 +55,7 @@ record Example(
             .build();
 
     /** The columns that can be written into a rule without escapes. */
-    private static final Pattern USABLE = Pattern.compile("[\\p{L}\\p{N} _./@:~$()-]{1,100}");
+    static final Pattern USABLE = Pattern.compile("[\\p{L}\\p{N} _./@:~$()-]{1,100}");
 
     private static final Pattern MEASUREMENT = Pattern.compile("|true|false|[+-]?\\d*\\.\\d+");
     private static final Pattern OF_MESSAGE =

@@ -10,19 +10,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A guess of where a payload has its longitude and latitude. Immutable.
  *
  * @param lon a JSON Pointer or an expression, like {@code lat}
  * @param isFix whether the payload has a valid position there, other than 0,0
+ * @param isDegrees whether the numbers are in the range of degrees
  * @param doubts the uncertain guesses, as whole sentences
  */
-record PositionGuess(String lon, String lat, boolean isFix, List<String> doubts) {
+record PositionGuess(String lon, String lat, boolean isFix, boolean isDegrees, List<String> doubts) {
 
     private static final String PAIR_NAMES =
             "position pos location loc coordinates coords latlon latlng lonlat lnglat gps geo point";
+    private static final Pattern LONGITUDE = Pattern.compile("(?iu).*(lon|lng|l(a|ä|ae)ng)[^/]*(/value)?");
     private static final Pattern TEXT_PAIR = Pattern.compile("(-?\\d+\\.\\d+) ?([,;]) ?(-?\\d+\\.\\d+)([,;].*)?");
 
     /** Looks for fields such as {@code lat} and {@code lon}, a GeoJSON point, and pairs of numbers, in this order. */
@@ -49,16 +50,8 @@ record PositionGuess(String lon, String lat, boolean isFix, List<String> doubts)
             return Optional.of(
                     isGeoJson ? named(lon, lat, x, y, List.of()) : ordered(lon, lat, x, y, /* isLonFirst= */ true));
         }
-        if (!Example.name(lon).toLowerCase(Locale.ROOT).matches("(.*[^a-z])?x([^a-z].*)?")) {
-            return Optional.of(named(lon, lat, x, y, List.of()));
-        }
-        // Accelerometers have a third axis, and the x and y of a lamp's color are between 0 and 1.
-        boolean isPosition = example.fields().named("z").findAny().isEmpty()
-                && Location.isValid(x, y)
-                && Math.max(Math.abs(x), Math.abs(y)) > 1;
-        String doubt =
-                "Check \"location\": the rule assumes that " + lon + " is a longitude and " + lat + " a latitude.";
-        return isPosition ? Optional.of(named(lon, lat, x, y, List.of(doubt))) : Optional.empty();
+        // No range tells degrees from meters: x = 12.5 and y = 3.2 can be a place in a warehouse.
+        return LONGITUDE.matcher(lon).matches() ? Optional.of(named(lon, lat, x, y, List.of())) : Optional.empty();
     }
 
     /** Reads an array in the order of GeoJSON, and a text in the order of maps, unless the name gives the order. */
@@ -96,20 +89,14 @@ record PositionGuess(String lon, String lat, boolean isFix, List<String> doubts)
     private static PositionGuess ordered(String first, String second, double a, double b, boolean isLonFirst) {
         boolean lonFirst = Location.isValid(a, b) == Location.isValid(b, a) ? isLonFirst : Location.isValid(a, b);
         List<String> doubts = List.of("Check \"location\": the payload does not say which number is the latitude. The"
-                + " rule assumes that it is the " + (lonFirst ? "second" : "first") + " number.");
+                + " rule assumes that it is the " + (lonFirst ? "second" : "first")
+                + " number, and that both are degrees, not meters.");
         return lonFirst ? named(first, second, a, b, doubts) : named(second, first, b, a, doubts);
     }
 
     private static PositionGuess named(String lon, String lat, double x, double y, List<String> doubts) {
-        if (Location.isValid(x, y)) {
-            return new PositionGuess(lon, lat, !new Location(x, y).isNoFix(), doubts);
-        }
-        String doubt = "The position is not in degrees. Convert it with expressions such as payload.lat / 1e7.";
-        return new PositionGuess(
-                lon,
-                lat,
-                false,
-                Stream.concat(doubts.stream(), Stream.of(doubt)).toList());
+        boolean isDegrees = Location.isValid(x, y);
+        return new PositionGuess(lon, lat, isDegrees && !new Location(x, y).isNoFix(), isDegrees, doubts);
     }
 
     /** Parses a number with a decimal point. Returns NaN for any other text. */

@@ -6,6 +6,7 @@ import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.device.TopicPattern;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.table.JsonColumns;
+import io.hereabouts.table.TableSample;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param messages about how many messages without an entity have matched the pattern
  * @param last when the last of these messages was received, in the format of RFC 3339
  * @param failure why the existing rule with this pattern has derived no entity; null if there is no such rule
+ * @param refusal why the rule is only a draft that must not be saved as it is, and what to do, as whole sentences;
+ *     null if the rule can be accepted
  * @param rule the keys and values of the rule
  * @param yaml the same rule as one line of YAML
  * @param doubts the uncertain guesses that the user should check, as whole sentences
@@ -38,6 +41,7 @@ public record RuleGuess(
         long messages,
         String last,
         @Nullable String failure,
+        @Nullable String refusal,
         Map<String, Object> rule,
         String yaml,
         List<String> doubts,
@@ -79,8 +83,10 @@ public record RuleGuess(
     public static List<RuleGuess> of(List<Unrecognized> messages) {
         List<Example> examples = new ArrayList<>();
         int fields = 0;
-        for (int i = 0; i < Math.min(messages.size(), MAX_MESSAGES) && fields < MAX_FIELDS; i++) {
-            examples.add(Example.of(messages.get(i)));
+        List<Unrecognized> first =
+                Unrecognized.withinLimit(messages.subList(0, Math.min(messages.size(), MAX_MESSAGES)));
+        for (int i = 0; i < first.size() && fields < MAX_FIELDS; i++) {
+            examples.add(Example.of(first.get(i)));
             fields += examples.get(i).fields().columns().size();
         }
         return PatternGuess.group(examples).entrySet().stream()
@@ -95,12 +101,15 @@ public record RuleGuess(
 
     private static RuleGuess guess(String pattern, List<Example> unsorted) {
         List<Example> examples = unsorted.stream()
-                .sorted(Comparator.comparing(Example::at).reversed())
+                .sorted(Comparator.comparing((Example each) -> each.message().truncated())
+                        .thenComparing(Example::at, Comparator.reverseOrder()))
                 .toList();
         Optional<Located> located = locate(examples);
         Optional<Recognized> recognized = recognize(pattern, examples);
+        Optional<ListGuess> list = recognized.isPresent() ? Optional.empty() : findList(examples);
         Example example = recognized
                 .map(Recognized::example)
+                .or(() -> list.map(ListGuess::example))
                 .or(() -> located.map(Located::example))
                 .or(() ->
                         examples.stream().filter(each -> each.json().isObject()).findFirst())
@@ -118,6 +127,7 @@ public record RuleGuess(
         }
         Map<String, Object> rule = recognized
                 .map(found -> found.ready().keysFor(pattern, example))
+                .or(() -> list.map(found -> found.draft(pattern)))
                 .orElseGet(() -> rule(pattern, example, examples, located.map(Located::position), doubts));
         recognized.ifPresent(found -> doubts.addAll(found.ready().doubts()));
         if (rule.containsKey("to") && example.message().truncated()) {
@@ -135,8 +145,15 @@ public record RuleGuess(
         return new RuleGuess(
                 pattern,
                 examples.stream().mapToLong(each -> each.source().count()).sum(),
-                examples.get(0).message().at(),
+                Collections.max(examples, Comparator.comparing(Example::at))
+                        .message()
+                        .at(),
                 failure,
+                recognized.isPresent()
+                        ? null
+                        : list.map(ListGuess::refusal)
+                                .or(() -> refusal(examples, located))
+                                .orElse(null),
                 Collections.unmodifiableMap(rule),
                 yaml,
                 List.copyOf(doubts),
@@ -152,6 +169,29 @@ public record RuleGuess(
                         .map(ready -> new Recognized(example, ready))
                         .stream())
                 .findFirst();
+    }
+
+    /** The longest payload is examined, because a feed can be empty or send a status on the same topic name. */
+    private static Optional<ListGuess> findList(List<Example> examples) {
+        return examples.stream()
+                .filter(each -> !each.message().truncated())
+                .max(Comparator.comparingInt(each -> each.message().payload().length()))
+                .flatMap(ListGuess::of);
+    }
+
+    private static Optional<String> refusal(List<Example> examples, Optional<Located> located) {
+        if (located.isPresent()) {
+            return located.filter(found -> !found.position().isDegrees())
+                    .map(found ->
+                            "The position is not in degrees. Edit \"location\": scale the numbers, as in payload.lat / 1e7,"
+                                    + " or remove it if they are meters, which the sender must convert to WGS 84.");
+        }
+        return examples.stream()
+                .filter(each -> each.message().exceedsSmallSize())
+                .findFirst()
+                .filter(each -> each.json().isMissingNode())
+                .map(each -> "The payload is large and could not be searched, so it may be a list, which needs the key"
+                        + " \"each\". If it is about one device, edit the rule and save it.");
     }
 
     /** Finds the first message with a fix, or else the first message with fields for a position. */
@@ -185,11 +225,13 @@ public record RuleGuess(
 
     private static String whyNoPosition(Example example) {
         if (example.message().truncated()) {
-            return "The payload is larger than " + (SampleMessage.MAX_PAYLOAD_BYTES >> 10)
-                    + " KiB, so it was not searched for a position. " + READY_RULES;
+            return "The payload was too large to keep, so it was not searched for a position. " + READY_RULES;
         }
-        if (example.json().isArray()) {
-            return "The payload is a list, which needs the key \"each\". " + READY_RULES;
+        Optional<TableSample.LonLat> axes = example.fields().lonLat();
+        if (axes.isPresent()) {
+            return "The rule ignores " + JsonColumns.pointer(axes.get().lon()) + " and "
+                    + JsonColumns.pointer(axes.get().lat()) + ", because they may be meters. If they are degrees, add"
+                    + " them as \"location\"; the sender must convert meters to WGS 84";
         }
         return example.message().binary()
                 ? "The payload is binary, which needs the key \"format\". " + READY_RULES

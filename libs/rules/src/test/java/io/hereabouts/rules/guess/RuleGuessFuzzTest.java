@@ -24,9 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fuzzes the guess of publish rules. Any messages give valid rules that match them, in bounded time and memory. */
 class RuleGuessFuzzTest {
@@ -51,8 +54,10 @@ class RuleGuessFuzzTest {
                 seed("語".repeat(300), "{'" + "語".repeat(90) + "_id':7}"),
                 seed("a", "{" + fields("'time%1$d':'1/1/1%1$03d 1:1','lat%1$d':%1$d,'lon%1$d':1", 150) + "}"),
                 seed("a", ("{'" + "k".repeat(99) + "':").repeat(8) + "{" + fields("'%d':1", 800) + "}".repeat(9)),
-                seed("a", "[".repeat(SampleMessage.MAX_PAYLOAD_BYTES)),
+                seed("a", "[".repeat(SampleMessage.SMALL_PAYLOAD_BYTES)),
                 seed("messages/1", "[{'ident':1,'position.speed':1}" + ",1".repeat(4_000) + "]"),
+                seed("a", "{'\\u0000{':[{'in':{'a/b~(':{'id':1}},'0':{'coordinates':[1.5,2.5]}}]}"),
+                seed("a", "{'$ @':{'':{'pos':'1.5,2.5'},'#':{'pos':1}}}"),
                 arguments("cam/7", "cam/8", new byte[] {(byte) 0xff, 0, 1}));
     }
 
@@ -70,7 +75,7 @@ class RuleGuessFuzzTest {
     void shouldGuessValidRulesWithinLimits(
             @NotNull @WithUtf8Length(max = 1_024) String topic,
             @NotNull @WithUtf8Length(max = 1_024) String otherTopic,
-            byte @NotNull @WithLength(max = SampleMessage.MAX_PAYLOAD_BYTES) [] payload) {
+            byte @NotNull @WithLength(max = SampleMessage.SMALL_PAYLOAD_BYTES) [] payload) {
         PayloadText text = PayloadText.of(ByteBuffer.wrap(payload), /* isCut= */ false);
         List<Unrecognized> messages = Stream.of(topic, otherTopic)
                 .filter(RuleGuessFuzzTest::isPublishable)
@@ -85,6 +90,21 @@ class RuleGuessFuzzTest {
                         .isThrownBy(() -> RuleSet.parse("publish:\n  - " + guess.yaml(), DescriptorLimits.DEFAULT));
             }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "[]", "{\"a\":{\"b\":{}}}", "1e9"})
+    @Tag("extended")
+    void shouldGuessFromTheLargestPayloadsOfManyEdgesWithinLimits(String item) {
+        String list = "[" + (item + ",").repeat(SampleMessage.MAX_PAYLOAD_BYTES / (item.length() + 1) - 2) + item + "]";
+        List<Unrecognized> messages = IntStream.range(0, 20)
+                .mapToObj(i ->
+                        new SampleMessage("t" + (char) ('a' + i), "", "", "2024-03-01T10:15:00Z", list, false, false))
+                .map(message -> new Unrecognized(message, 1, null))
+                .toList();
+
+        new InputLimits(Duration.ofSeconds(10), 3L << 30)
+                .check(() -> assertThat(RuleGuess.of(messages)).allMatch(guess -> guess.refusal() != null));
     }
 
     private static boolean isPublishable(String topic) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RuleGuessTest {
 
@@ -128,6 +129,7 @@ class RuleGuessTest {
         RuleGuess guess = only(message(topic, RANDOM_CLIENT, payload));
 
         assertThat(guess.yaml().replace(", locates-client: true", "")).isEqualTo(rule);
+        assertThat(guess.refusal()).isNull();
         assertThat(preview(guess).matches()).isTrue();
         assertThat(preview(guess).problems()).isEmpty();
     }
@@ -276,7 +278,113 @@ class RuleGuessTest {
 
         assertThat(List.of(preview(binary), preview(cut))).allMatch(read -> "cam/7".equals(read.entity()));
         assertThat(binary.doubts()).singleElement().asString().contains("binary");
-        assertThat(cut.doubts()).singleElement().asString().contains("larger than 8 KiB");
+        assertThat(cut.doubts()).singleElement().asString().contains("too large to keep");
+        assertThat(binary.refusal()).isNull();
+        assertThat(cut.refusal()).contains("may be a list");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    [{'id':'a','lat':49.4,'lon':8.6}]                                    | item/a    | 49.4° N, 8.6° E
+                    {'id':'feed','result':{'cars':[{'in':{'car id':7},'pos':'49.4,8.6'}]}} | car/7   | 49.4° N, 8.6° E
+                    {'type':'FeatureCollection','features':[{'id':1,'geometry':{'coordinates':[8.6,49.4]}}]} \
+                                                                                         | feature/1 | 49.4° N, 8.6° E
+                    {'vans':{'ann':{'lat':49.4,'lon':8.6},'bob':{'lat':49.5,'lon':8.7}}} | van/ann   | 49.4° N, 8.6° E
+                    {'P1':{'free':3},'P2':{'free':4}}                                    | item/P1   |
+                    {'van1':[8.6,49.4],'van2':[8.7,49.5]}                                | item/van1 |
+                    {'robots':[{'id':'r1','x':12.5,'y':3.2}]}                            | robot/r1  |
+                    {'ttl':60,'garages':[{'Standort':'Zoo','frei':3},{'Standort':'Dom','frei':4}]} |  |
+                    {'time':1,'states':[['3c6444','DLH9LF',8.6,49.4]]}                   |           |
+                    {'type':'FeatureCollection','features':[]}                           |           |
+                    """)
+    void shouldOnlyDraftARuleForAList(String payload, String entity, String position) {
+        RuleGuess guess = only(message("city/feed", "a", payload), message("city/feed", "a", "{}"));
+
+        assertThat(guess.refusal()).contains("a list", "\"each\"");
+        assertThat(preview(guess).entity()).isNull();
+        assertThat(preview(guess).derived().publications().stream().limit(1))
+                .map(first -> first.entity() + " " + first.location())
+                .isEqualTo(entity == null ? List.of() : List.of(entity + " " + position));
+    }
+
+    @Test
+    void shouldNotTakeTheCenterOfAFeedForADevice() {
+        String stations = String.join(",", Collections.nCopies(20, FIX));
+
+        assertThat(only(message("feed", "a", "{'id':'town','lat':49.4,'lon':8.6,'stations':[" + stations + "]}"))
+                        .refusal())
+                .contains("a list at /stations");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[1,2,3]",
+                "{'gps':{'ts':1,'lat':49.4,'lon':8.6},'air':{'ts':1,'temp':21}}",
+                "{'lat':49.4,'lon':8.6,'stops':[{'id':1,'lat':49.5,'lon':8.7}]}",
+                "{'temp':21,'hum':40,'volts':3,'errors':[{'level':3}]}",
+                "{'readings':[{'name':'pm10','value':41},{'name':'pm25','value':7}]}",
+                "{'accel':{'x':1,'y':2,'z':9},'gyro':{'x':0,'y':0,'z':0}}",
+                "{'rxInfo':[{'gatewayId':'roof','location':{'latitude':50.0,'longitude':9.0}}]}"
+            })
+    void shouldAcceptADeviceWhoseMessageContainsAList(String payload) {
+        RuleGuess guess = only(message("box/7", "a", payload));
+
+        assertThat(guess.refusal()).isNull();
+        assertThat(preview(guess).entity()).isEqualTo("box/7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'x':12.5,'y':3.2}",
+                "{'posX':12.5,'posY':3.2}",
+                "{'position':{'x':12.5,'y':3.2,'z':0.4}}",
+                "{'x':391234.5,'y':5820123.1}",
+                "{'easting':12.5,'northing':3.2}",
+                "{'easting':391234.5,'northing':5820123.1}"
+            })
+    void shouldReadNoPositionFromWhatMayBeMeters(String payload) {
+        RuleGuess guess = only(message("robot/7", "a", payload));
+
+        assertThat(guess.rule()).doesNotContainKey("location");
+        assertThat(guess.doubts()).singleElement().asString().contains("may be meters", "If they are degrees");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'lon':391234.5,'lat':5820123.1}", "{'coordinates':[391234.5,5820123.1]}"})
+    void shouldOnlyDraftARuleForAPositionThatIsNotInDegrees(String payload) {
+        assertThat(only(message("gps/7", "a", payload)).refusal()).contains("not in degrees");
+    }
+
+    @Test
+    void shouldOfferAReadyRuleForAFeedOfRealSizeOnAnyTopicName() {
+        RuleGuess guess = only(message("city/scooters", "a", scooters()));
+
+        assertThat(guess.refusal()).isNull();
+        assertThat(guess.rule()).containsEntry("each", "/data/bikes").containsKey("fields");
+    }
+
+    @Test
+    void shouldExamineAndReturnOnlyAFewLargePayloads() {
+        List<RuleGuess> guesses = RuleGuess.of(Stream.of("a", "b", "c", "d", "e")
+                .map(topic -> message(topic, "a", scooters()))
+                .toList());
+
+        assertThat(guesses)
+                .map(guess -> guess.samples().get(0).message().truncated() + " " + (guess.refusal() != null))
+                .containsExactly("false false", "false false", "true true", "true true", "true true");
+    }
+
+    /** Returns about 800 KB of GBFS. */
+    private static String scooters() {
+        return IntStream.range(0, 10_000)
+                .mapToObj("{'bike_id':'b%d','lat':49.4,'lon':8.6,'is_reserved':false,'is_disabled':false}"::formatted)
+                .collect(Collectors.joining(",", "{'last_updated':1709288100,'data':{'bikes':[", "]}}"));
     }
 
     @Test
