@@ -2,6 +2,7 @@ package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.model.entity.Category;
+import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CategoryRule;
 import io.hereabouts.world.importing.ImportRules;
@@ -43,11 +44,17 @@ final class ImportOptions {
 
     @Parameters(
             arity = "0..*",
-            paramLabel = "FILE",
+            paramLabel = "FILE|URL",
             description =
                     "GeoJSON, JSON array, OpenStreetMap (PBF or XML) or CSV files, also gzipped (.gz), or GTFS feeds;"
                             + " if GDAL is installed, also Shapefile, GeoPackage, KML and other vector formats")
-    private List<Path> files = List.of();
+    private List<String> files = List.of();
+
+    @Option(
+            names = "--header-file",
+            paramLabel = "FILE",
+            description = "header fields for each URL, one in a line, such as 'Authorization: Bearer 123'")
+    private @Nullable Path headerFile;
 
     @Option(names = "--layer", paramLabel = "NAME", description = "the layer to read, if the file has several")
     private @Nullable String layer;
@@ -144,10 +151,20 @@ final class ImportOptions {
         if ((files.isEmpty() ? 0 : 1) + (manifest == null ? 0 : 1) + (query.isGiven() ? 1 : 0) != 1) {
             throw new InputException("give exactly one of: files, --manifest or --sql");
         }
+        if (manifest != null && manifest.toString().matches("(?is)https?:/.*")) {
+            throw new InputException("--manifest takes a file, which may list URLs");
+        }
         try {
+            Downloads downloads = new Downloads(
+                    headerFile == null ? List.of() : Files.readAllLines(headerFile),
+                    spec.commandLine().getErr());
             if (manifest != null) {
                 refuseRules();
-                return WorldManifest.parse(Files.readString(manifest), manifest.resolveSibling(""));
+                Path directory = manifest.resolveSibling("");
+                return downloads.checked(WorldManifest.parse(
+                        Files.readString(manifest),
+                        directory,
+                        file -> HttpResource.isUrl(file) ? downloads.fetch(file) : directory.resolve(file)));
             }
             if (layer != null && query.isGiven()) {
                 throw new InputException("--layer has no effect with --sql");
@@ -162,8 +179,11 @@ final class ImportOptions {
             }
             List<WorldFile> worldFiles = new ArrayList<>();
             Set<String> numberedPrefixes = new HashSet<>();
-            for (Path file : files) {
-                ImportGuess guess = guess(file, given);
+            for (String source : files) {
+                boolean isUrl = HttpResource.isUrl(source);
+                Path file = isUrl ? downloads.fetch(source) : Path.of(source);
+                String fileName = isUrl ? Downloads.nameForGuess(source, file) : source;
+                ImportGuess guess = guess(file, fileName, given);
                 ImportRules rules = rules(guess.choices(), mapping);
                 if (rules.ids().numbered() && !numberedPrefixes.add(rules.ids().prefix())) {
                     throw new InputException(
@@ -174,7 +194,7 @@ final class ImportOptions {
                                 ? FileFormats.of(file, null, layer, rules)
                                 : guess.reader(rules));
             }
-            return worldFiles;
+            return downloads.checked(worldFiles);
         } catch (IOException e) {
             throw new InputException("cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -208,10 +228,10 @@ final class ImportOptions {
     }
 
     /** Guesses the options that the user has omitted for one file, and prints the guesses as command-line options. */
-    private ImportGuess guess(Path file, ImportChoices given) throws InputException {
+    private ImportGuess guess(Path file, String fileName, ImportChoices given) throws InputException {
         ImportGuess guess;
         try {
-            guess = ImportGuess.of(file, file.toString(), given, ReadProgress.NONE);
+            guess = ImportGuess.of(file, fileName, given, ReadProgress.NONE);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
             throw new InputException(reason.contains(file.toString()) ? reason : file + ": " + reason);
@@ -230,6 +250,12 @@ final class ImportOptions {
         if (!guessed.isEmpty()) {
             PrintWriter err = spec.commandLine().getErr();
             err.println(file.getFileName() + ": guessed " + guessed);
+            if (guess.choices().hasAny(ImportOption.NUMBER_IDS)
+                    && !numberIds
+                    && !guess.columns().isEmpty()) {
+                err.println("No column seems to contain ids; choose one with --id. The columns are: "
+                        + String.join(", ", guess.columns()) + ".");
+            }
             err.println(guess.nameColumn()
                             .filter(unused -> name == null)
                             .map(column -> "Names come from " + column + " (--name). ")

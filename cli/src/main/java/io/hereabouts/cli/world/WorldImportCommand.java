@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Imports entities from files or from a PostGIS query.",
+            "Imports entities from files, from URLs or from a PostGIS query.",
             "Each feature or row becomes an entity with an id, a geometry and a category. An imported"
                     + " entity replaces an existing entity with the same id. Invalid features are reported and"
                     + " skipped.",
@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "hereabouts world import sensors.csv --dry-run",
             "hereabouts world import sensors.csv --id name --category detector",
-            "hereabouts world import berlin.osm.pbf"
+            "hereabouts world import berlin.osm.pbf",
+            "hereabouts world import https://example.org/gbfs/station_information.json"
         })
 final class WorldImportCommand implements Callable<Integer> {
 

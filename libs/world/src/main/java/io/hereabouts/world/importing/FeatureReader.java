@@ -73,7 +73,7 @@ public final class FeatureReader implements Closeable {
             return new Feature.Bad(raw.position(), id, incomplete, reason);
         }
         if (id == null) {
-            return bad(raw, null, "no id: " + rules.ids().whyNone());
+            return bad(raw, null, "no id: " + rules.ids().whyNone(raw.properties()));
         }
         try {
             return toFeature(raw, id, geometry);

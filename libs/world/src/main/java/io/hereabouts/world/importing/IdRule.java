@@ -3,6 +3,7 @@ package io.hereabouts.world.importing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     property
  */
 public record IdRule(@Nullable String property, String prefix, boolean numbered) {
+
+    private static final int MAX_LISTED_PROPERTIES = 50;
 
     public IdRule {
         if (numbered && property != null) {
@@ -83,9 +86,15 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered)
     }
 
     /** Returns the part of an error message that explains why this rule finds no id in a feature. */
-    String whyNone() {
-        return property == null
+    String whyNone(Map<String, String> properties) {
+        String reason = property == null
                 ? "the feature has none; use --id PROPERTY or --number-ids"
                 : "property '" + property + "' is missing or empty";
+        String names = properties.keySet().stream()
+                .sorted()
+                .limit(MAX_LISTED_PROPERTIES)
+                .collect(Collectors.joining(", "));
+        boolean isKnown = property != null && properties.containsKey(property);
+        return isKnown || names.isEmpty() ? reason : reason + "; its properties are: " + names;
     }
 }

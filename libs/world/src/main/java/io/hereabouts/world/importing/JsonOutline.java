@@ -82,7 +82,7 @@ public final class JsonOutline {
     }
 
     /** Returns the names of the members that lead to the largest array of objects. Empty if the file is an array. */
-    List<String> arrayPath() {
+    public List<String> arrayPath() {
         return arrayPath;
     }
 

@@ -22,6 +22,7 @@ import io.hereabouts.table.Names;
 import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CountedFile;
 import io.hereabouts.world.importing.ImportRules;
+import io.hereabouts.world.importing.JsonOutline;
 import io.hereabouts.world.importing.ReadProgress;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.importing.manifest.FileFormats;
@@ -90,7 +91,13 @@ public record ImportGuess(
             case JSON -> {
                 TableSample table = FeatureSample.read(format.reader(file, null, NO_RULES), progress)
                         .table();
-                yield ofRows(file, format, noun, given, table, progress);
+                // The list "stations" with the column "station_id" says what its items are, whatever the file's name.
+                String item = Names.nounOfFile(
+                        String.join("/", JsonOutline.of(file, progress).arrayPath()));
+                boolean isEvident = !item.equals("entity") && table.uniqueId().equals(Optional.of(item + "_id"));
+                boolean needsPrefix = isEvident && !given.hasAny(ID, ID_PREFIX, NUMBER_IDS);
+                ImportChoices choices = needsPrefix ? given.with(ID_PREFIX, item + "/") : given;
+                yield ofRows(file, format, isEvident ? item : noun, choices, table, progress);
             }
             case GEOJSON, GEOJSON_SEQ -> {
                 FeatureSample sample = FeatureSample.read(format.reader(file, null, NO_RULES), progress);
@@ -210,6 +217,8 @@ public record ImportGuess(
         ImportChoices choices = given.hasAny(LON, WKT, MOVING)
                 ? given
                 : table.wkt()
+                        .filter(column ->
+                                table.isFilled(column) || table.lonLat().isEmpty())
                         .map(column -> given.with(WKT, column))
                         .or(() -> table.lonLat().map(found -> given.with(Map.of(LON, found.lon(), LAT, found.lat()))))
                         .orElse(given);

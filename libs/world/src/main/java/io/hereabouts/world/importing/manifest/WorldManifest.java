@@ -56,16 +56,26 @@ import java.util.stream.Stream;
  */
 public final class WorldManifest {
 
+    /** Returns the local file for the value of a key {@code file}, for example by downloading it. */
+    public interface Locator {
+        Path locate(String file) throws IOException;
+    }
+
     private WorldManifest() {}
+
+    /** Parses a manifest that lists only local files, like {@link #parse(String, Path, Locator)}. */
+    public static List<WorldFile> parse(String text, Path directory) {
+        return parse(text, directory, directory::resolve);
+    }
 
     /**
      * Parses a manifest, and returns its files in order.
      *
-     * @param directory the directory against which the file names are resolved
+     * @param directory the directory against which the names of category mappings are resolved
      * @throws IllegalArgumentException if the manifest is invalid; the message gives the line, the JSON path and the
      *     reason of each problem
      */
-    public static List<WorldFile> parse(String text, Path directory) {
+    public static List<WorldFile> parse(String text, Path directory, Locator locator) {
         try {
             return StrictObject.readJson(text, "'files'", root -> {
                 List<StrictObject> entries = root.list("files");
@@ -75,8 +85,8 @@ public final class WorldManifest {
                 root.refuseUnknownKeys();
                 Set<String> numberedPrefixes = new HashSet<>();
                 List<WorldFile> files = new ArrayList<>();
-                entries.forEach(
-                        entry -> file(entry, directory, numberedPrefixes).ifPresent(files::add));
+                entries.forEach(entry ->
+                        file(entry, directory, locator, numberedPrefixes).ifPresent(files::add));
                 return files;
             });
         } catch (InvalidDocumentException e) {
@@ -84,8 +94,11 @@ public final class WorldManifest {
         }
     }
 
-    private static Optional<WorldFile> file(StrictObject entry, Path directory, Set<String> numberedPrefixes) {
-        Path path = entry.require("file").parsed("file", directory::resolve).orElse(null);
+    private static Optional<WorldFile> file(
+            StrictObject entry, Path directory, Locator locator, Set<String> numberedPrefixes) {
+        Path path = entry.require("file")
+                .parsed("file", name -> locate(locator, name))
+                .orElse(null);
         boolean repair = entry.flag("repair");
         boolean moving = entry.flag("moving");
         String layer = entry.text("layer").orElse(null);
@@ -122,6 +135,14 @@ public final class WorldManifest {
             entry.problem("", String.valueOf(e.getMessage()));
         }
         return Optional.empty();
+    }
+
+    private static Path locate(Locator locator, String file) {
+        try {
+            return locator.locate(file);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot be read: " + e.getMessage(), e);
+        }
     }
 
     private static Optional<IdRule> id(StrictObject id, Set<String> numberedPrefixes) {

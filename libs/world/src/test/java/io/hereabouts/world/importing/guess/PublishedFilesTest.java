@@ -96,7 +96,7 @@ class PublishedFilesTest {
         ImportGuess confirmed = guess(guess.file(), guess.choices().values());
 
         for (ImportGuess each : new ImportGuess[] {guess, confirmed}) {
-            PhysicalEntity entity = read(each).entity("a");
+            PhysicalEntity entity = read(each).entity(json.contains("station_id") ? "station/a" : "a");
             assertThat(entity.geometry().toText()).isEqualTo("POINT (13.4 52.5)");
             assertThat(entity.properties().displayName()).contains("Mill");
         }

@@ -1,0 +1,164 @@
+package io.hereabouts.cli.world;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.hereabouts.cli.common.Terminal;
+import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.world.importing.FeatureReader;
+import io.hereabouts.world.importing.LocalFile;
+import io.hereabouts.world.importing.WorldFile;
+import io.hereabouts.world.importing.osm.OsmPbfFile;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import me.tongfei.progressbar.ProgressBar;
+import me.tongfei.progressbar.ProgressBarStyle;
+
+/**
+ * Downloads the URLs of an import to temporary files, which are deleted when the process exits. A file is named after
+ * the host and its format, because any other part of a URL may be a key. Not thread-safe.
+ */
+final class Downloads {
+
+    private static final long MAX_BYTES = 8L << 30;
+    private static final Duration MAX_TIME = Duration.ofHours(2);
+    private static final int EXAMINED_BYTES = 8 << 10;
+
+    /** A last segment that is evidently no key: lower-case words, and the extension of a format. */
+    private static final Pattern FILE_NAME =
+            Pattern.compile("([a-z_-]{1,30})\\.(csv|tsv|json|geojson|zip|gpkg|fgb|kml|kmz|gpx|gml)(\\.gz)?");
+
+    /** Other XML is refused: it is an error page, or a VRT file that would make GDAL read local files. */
+    private static final Pattern GEOGRAPHIC_XML =
+            Pattern.compile("(?s)(?!.*<ogrvrt).*(<(osm|kml|gpx)\\b|opengis\\.net/gml).*");
+
+    private final List<String> headerLines;
+    private final PrintWriter err;
+    private final Set<Path> files = new HashSet<>();
+
+    Downloads(List<String> headerLines, PrintWriter err) {
+        this.headerLines = headerLines;
+        this.err = err;
+    }
+
+    /** Returns the file name from which options are guessed: the URL's if that is no key, with the file's extension. */
+    static String nameForGuess(String url, Path file) {
+        Matcher name = FILE_NAME.matcher(url.replaceFirst("[?#].*", "").replaceFirst(".*/", ""));
+        return (name.matches() ? name.group(1) : "") + file.toString().replaceFirst(".*\\.", ".");
+    }
+
+    /**
+     * Downloads a URL, and returns a file whose extension fits its content.
+     *
+     * @throws IOException if the download fails, or the answer has no format that can be imported
+     * @throws IllegalArgumentException if the URL or a header field is invalid
+     */
+    Path fetch(String url) throws IOException {
+        HttpResource resource = HttpResource.of(url, headerLines, System::getenv);
+        String host = resource.toString().replaceAll("^\\w+://|:\\d+$", "").replaceAll("[^\\w.-]", "_");
+        Path directory = temporary(Files.createTempDirectory("hereabouts-download"));
+        Path part = temporary(directory.resolve("part"));
+        try {
+            transfer(
+                    resource,
+                    part,
+                    Math.min(MAX_BYTES, Files.getFileStore(directory).getUsableSpace() / 2));
+            Path file = Files.move(part, temporary(directory.resolve(host + extension(part, resource))));
+            files.add(file);
+            return file;
+        } catch (IOException e) {
+            throw new IOException(resource + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Path temporary(Path path) {
+        path.toFile().deleteOnExit();
+        return path;
+    }
+
+    private void transfer(HttpResource resource, Path file, long maxBytes) throws IOException {
+        try (ProgressBar bar = progressBar("download");
+                OutputStream body = new FilterOutputStream(Files.newOutputStream(file)) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        out.write(bytes, offset, length);
+                        bar.stepBy(length);
+                    }
+                }) {
+            resource.fetch(Map.of(), new HttpResource.Limits(maxBytes, MAX_TIME), body);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the download was interrupted");
+        }
+    }
+
+    /** Examines the content, because many URLs have no extension, and many servers send a wrong Content-Type. */
+    private static String extension(Path file, HttpResource resource) throws IOException {
+        String start;
+        try (InputStream in = Files.newInputStream(file)) {
+            start = new String(in.readNBytes(EXAMINED_BYTES), ISO_8859_1);
+        }
+        if (start.startsWith("PK\3\4")) {
+            return resource.lastSegment().endsWith(".kmz") ? ".kmz" : ".zip";
+        } else if (start.startsWith("SQLite format")) {
+            return ".gpkg";
+        } else if (start.startsWith("fgb\3")) {
+            return ".fgb";
+        } else if (OsmPbfFile.isPbf(file)) {
+            return ".pbf";
+        }
+        // Without its byte order mark and its zeros, UTF-16 looks like ASCII.
+        String text = start.replaceAll("^[\\x80-\\xff]{2,3}|\0", "").strip().toLowerCase(Locale.ROOT);
+        if (text.startsWith("{") || text.startsWith("[")) {
+            return ".json";
+        } else if (text.startsWith("<") && GEOGRAPHIC_XML.matcher(text).matches()) {
+            return text.contains("<kml") ? ".kml" : ".xml";
+        } else if (text.startsWith("<")) {
+            throw new IOException("the answer is an HTML page or unknown XML; give the URL of the data itself");
+        } else if (text.matches("(?s)[^\n]*[,;\t|].*") || resource.lastSegment().endsWith(".csv")) {
+            return ".csv";
+        }
+        throw new IOException(text.isEmpty() ? "the answer is empty" : "the answer has no format that can be imported");
+    }
+
+    /**
+     * Reads the downloaded ones among the files to their ends, so that a file that the server has cut short fails
+     * before anything is imported. GDAL has checked its files already. Returns the argument.
+     */
+    List<WorldFile> checked(List<WorldFile> all) throws IOException {
+        for (WorldFile file : all) {
+            if (file instanceof LocalFile local && files.contains(local.file())) {
+                try (ProgressBar bar = progressBar("check");
+                        FeatureReader reader =
+                                file.open((bytes, of) -> bar.maxHint(of).stepTo(bytes))) {
+                    while (reader.nextRaw() != null) {
+                        // The features are discarded, because this pass only looks for an exception.
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private ProgressBar progressBar(String task) {
+        return Terminal.progressBar(err, "MiB", 1 << 20)
+                .setTaskName(task)
+                .setInitialMax(-1)
+                .setStyle(ProgressBarStyle.ASCII)
+                .clearDisplayOnFinish()
+                .build();
+    }
+}

@@ -1,0 +1,216 @@
+package io.hereabouts.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.settings.Settings;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Imports from a real HTTP server. Each URL has a key in its path and in its query. GDAL must be installed. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UrlImportIT {
+
+    private static final String KEY = "s3cr3t";
+    private static final String MILL =
+            """
+            {"type": "FeatureCollection", "features": [{"type": "Feature", "properties": {"nom": "Mill", "insee": "m1"},
+             "geometry": {"type": "Point", "coordinates": [13.4, 52.5]}}]}""";
+
+    private Path directory = Path.of("");
+    private EmbeddedStack stack;
+    private HttpServer server;
+    private int urls;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        Map<String, String> settings =
+                Map.of("data", directory.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0");
+        stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.start();
+    }
+
+    @AfterAll
+    void stop() {
+        server.stop(0);
+        stack.close();
+    }
+
+    @Test
+    void shouldImportTheStationsOfGbfsWithoutOptions() throws Exception {
+        String version2 = serve(
+                "station_information.json",
+                """
+                {"ttl": 10, "data": {"stations": [{"station_id": "2351", "name": "Sogn", "lat": 59.9, "lon": 10.7}]}}""");
+        String version3 = serve(
+                KEY,
+                """
+                {"data": {"stations": [
+                  {"station_id": "a-1", "name": [{"text": "Gare", "language": "fr"}], "lat": 48.8, "lon": 2.3,
+                   "station_area": {"type": "Polygon", "coordinates": [[[2, 48], [3, 48], [3, 49], [2, 48]]]}},
+                  {"station_id": "b-2", "name": [{"text": "Pont", "language": "fr"}], "lat": 48.9, "lon": 2.4}]}}""");
+
+        CommandResult imported = world("import", version2, version3);
+
+        assertThat(imported.code()).as(imported.err()).isZero();
+        assertThat(world("list", "--category", "station").out().lines())
+                .map(line -> line.replaceAll(" +", " "))
+                .containsExactly(
+                        "station/2351 station Point Sogn",
+                        "station/a-1 station Point Gare",
+                        "station/b-2 station Point Pont");
+    }
+
+    @Test
+    void shouldGuessACategoryOnlyFromAPlainFileNameAndListTheColumnsIfIdsAreMissing() {
+        CommandResult named = world("import", serve("mills.geojson", MILL), "--dry-run");
+        CommandResult secret = world("import", serve(KEY + ".geojson", MILL), "--dry-run");
+        CommandResult wrong = world("import", serve("mills", MILL), "--id", "code", "--dry-run");
+
+        assertThat(named.out()).contains("with the id mill/1");
+        assertThat(named.err()).contains("choose one with --id. The columns are: insee, nom.");
+        assertThat(secret.out()).contains("with the id entity/1");
+        assertThat(wrong.err()).contains("its properties are: insee, nom");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"csv", "geojson", "geojsonl", "gpkg", "fgb", "kml", "shp.zip"})
+    void shouldRecognizeAGzippedFormatWithoutAnExtension(String extension) throws Exception {
+        Path source = Files.writeString(directory.resolve("source.json"), MILL);
+        Path file = directory.resolve("mill." + extension);
+        Process ogr2ogr =
+                new ProcessBuilder("ogr2ogr", "-lco", "GEOMETRY=AS_XY", file.toString(), source.toString()).start();
+        assertThat(ogr2ogr.waitFor()).isZero();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(body)) {
+            Files.copy(file, gzip);
+        }
+
+        CommandResult imported = world("import", serve(KEY, 200, body.toByteArray(), 0), "--id", "insee", "--dry-run");
+
+        assertThat(imported.out()).as(imported.err()).contains("1 entity would be imported, with the id m1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "csv, 200, 100, incomplete",
+        "cut json, 200, 0, malformed JSON",
+        "cut geojson, 200, 0, malformed",
+        "html, 200, 0, HTML page",
+        "vrt, 200, 0, unknown XML",
+        "text, 200, 0, no format",
+        "csv, 403, 0, status 403"
+    })
+    void shouldChangeNothingAfterABadAnswer(String content, int status, int missingBytes, String error) {
+        String body =
+                switch (content) {
+                    case "csv" -> "id,lon,lat\n" + repeat("%d,13.4,52.5\n");
+                    case "cut json" -> "{\"data\": [" + repeat("{\"id\": %d, \"lon\": 13.4, \"lat\": 52.5},");
+                    case "cut geojson" -> MILL.substring(0, MILL.length() - 2) + ",";
+                    case "html" -> "<!DOCTYPE html>\n<p>Sorry, " + KEY + " has expired,\nlog in";
+                    case "vrt" -> "<OGRVRTDataSource><!-- <kml> --></OGRVRTDataSource>";
+                    default -> "Invalid key " + KEY + "\nTry again";
+                };
+        String good = serve("good.csv", "id,lon,lat\ngood,13.4,52.5\n");
+        String before = world("list", "--json").out();
+
+        CommandResult imported = world("import", good, serve(KEY, status, body.getBytes(UTF_8), missingBytes));
+
+        assertThat(imported.code()).isNotZero();
+        assertThat(imported.err()).contains("127.0.0.1", error);
+        assertThat(world("list", "--json").out()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldImportTheUrlsOfAManifest() throws Exception {
+        String manifest = "{\"files\": [{\"file\": \"%s\", \"id\": {\"property\": \"insee\"},"
+                + " \"category\": {\"constant\": \"mill\"}}]}";
+        Path good = Files.writeString(directory.resolve("good.json"), manifest.replace("%s", serve(KEY, MILL)));
+        Path bad = Files.writeString(directory.resolve("bad.json"), manifest.replace("%s", serve(KEY, "<html>")));
+
+        assertThat(world("import", "--manifest", good.toString(), "--dry-run").out())
+                .contains("with the id m1");
+        assertThat(world("import", "--manifest", bad.toString()).err()).contains("files[0].file", "HTML page");
+        assertThat(world("import", "--manifest", serve(KEY, "{}")).err()).contains("takes a file");
+    }
+
+    @Test
+    void shouldSendHeaderFieldsAndShowTheProgressOfASlowDownload() throws Exception {
+        Path headers = Files.writeString(directory.resolve("key.txt"), "X-Key: " + KEY + "\n");
+        StringWriter err = new StringWriter();
+        String url = serve(KEY, exchange -> {
+            exchange.sendResponseHeaders(KEY.equals(exchange.getRequestHeaders().getFirst("X-Key")) ? 200 : 401, 0);
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write(" ".repeat(100).getBytes(UTF_8));
+                body.flush();
+                await().atMost(Duration.ofSeconds(25))
+                        .until(() -> err.toString().contains("download: 0 MiB"));
+                body.write(MILL.getBytes(UTF_8));
+            }
+        });
+
+        CommandResult checked = CommandResult.of(
+                new StringWriter(), err, "world", "validate", url, "--header-file", headers.toString());
+
+        assertThat(checked.out()).as(checked.err()).contains("1 good, 0 bad");
+    }
+
+    private static String repeat(String format) {
+        return IntStream.range(0, 1_000).mapToObj(format::formatted).collect(Collectors.joining());
+    }
+
+    private String serve(String name, String body) {
+        return serve(name, 200, body.getBytes(UTF_8), 0);
+    }
+
+    private String serve(String name, int status, byte[] body, int missingBytes) {
+        return serve(name, exchange -> {
+            exchange.sendResponseHeaders(status, body.length + missingBytes);
+            try (OutputStream out = exchange.getResponseBody()) {
+                out.write(body);
+                out.flush();
+            }
+        });
+    }
+
+    private String serve(String name, HttpHandler handler) {
+        urls++;
+        String path = "/" + urls + "/" + KEY + "/" + name;
+        server.createContext(path, handler);
+        return "http://127.0.0.1:" + server.getAddress().getPort() + path + "?key=" + KEY;
+    }
+
+    /** Runs a command, and checks that it shows no key. Errors name the temporary file, which GDAL gets too. */
+    private CommandResult world(String command, String... arguments) {
+        String[] first = {"world", command, "--kafka", stack.kafkaServers()};
+        CommandResult result = CommandResult.of(first, arguments);
+        assertThat(result.out() + result.err()).doesNotContain(KEY);
+        return result;
+    }
+}
