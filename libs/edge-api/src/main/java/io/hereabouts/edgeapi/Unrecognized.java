@@ -20,7 +20,7 @@ public record Unrecognized(SampleMessage message, long count, @Nullable Failure 
      */
     public record Failure(String pattern, String reason) {}
 
-    /** Truncates the large payloads that, in this order and as JSON, exceed {@link SampleMessage#LARGE_PAYLOADS_BYTES}. */
+    /** Truncates the large payloads whose JSON no longer fits into {@link SampleMessage#LARGE_PAYLOADS_BYTES}. */
     public static List<Unrecognized> withinLimit(List<Unrecognized> messages) {
         List<Unrecognized> limited = new ArrayList<>();
         int left = SampleMessage.LARGE_PAYLOADS_BYTES;

@@ -67,7 +67,7 @@ class UrlImportIT {
         String version2 = serve(
                 "station_information.json",
                 """
-                {"ttl": 10, "data": {"stations": [{"station_id": "2351", "name": "Sogn", "lat": 59.9, "lon": 10.7}]}}""");
+                {"data": {"stations": [{"station_id": "2351", "name": "Sogn", "lat": 59.9, "lon": 10.7}]}}""");
         String version3 = serve(
                 KEY,
                 """

@@ -20,6 +20,7 @@ import { count, messageOf, number } from '../common/values.js';
 
 const PAGE = 3;
 const MAX_PAYLOAD = 500;
+const IN_FILE = 'under "publish" in the file of rules';
 
 /** Each request asks every edge, so the Now view repeats it rarely once it has entities to show. */
 const RARELY_MILLIS = 30_000;
@@ -121,7 +122,7 @@ function card(guess) {
         h('p.error', { role: 'alert' }, attempt?.topic === topic && attempt.refusal),
         isEditable()
             ? h('div.chips', actions(guess))
-            : h('p.hint', `To use this rule, ${refusal ? 'edit and add' : 'add'} it under "publish" in the file of rules.`),
+            : h('p.hint', `${refusal ? 'Edit this draft, and' : 'To accept this rule,'} add it ${IN_FILE}.`),
     );
 }
 

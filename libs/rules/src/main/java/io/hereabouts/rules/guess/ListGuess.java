@@ -43,7 +43,7 @@ record ListGuess(Example example, String each, boolean isKeyed, Example item) {
     /** @param values the number of values in the list, at any depth */
     private record Found(String pointer, JsonNode list, long values) {}
 
-    /** Examines the largest list of a payload. Returns empty if it only describes a device, as a list of errors does. */
+    /** Examines the largest list of a payload. Returns empty if it only describes a device, such as its errors. */
     static Optional<ListGuess> of(Example example) {
         JsonNode payload;
         try {

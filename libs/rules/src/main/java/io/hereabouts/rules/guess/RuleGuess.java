@@ -182,9 +182,9 @@ public record RuleGuess(
     private static Optional<String> refusal(List<Example> examples, Optional<Located> located) {
         if (located.isPresent()) {
             return located.filter(found -> !found.position().isDegrees())
-                    .map(found ->
-                            "The position is not in degrees. Edit \"location\": scale the numbers, as in payload.lat / 1e7,"
-                                    + " or remove it if they are meters, which the sender must convert to WGS 84.");
+                    .map(found -> "The position is not in degrees. Edit \"location\": scale the numbers, as in"
+                            + " payload.lat / 1e7,"
+                            + " or remove it if they are meters, which the sender must convert to WGS 84.");
         }
         return examples.stream()
                 .filter(each -> each.message().exceedsSmallSize())
