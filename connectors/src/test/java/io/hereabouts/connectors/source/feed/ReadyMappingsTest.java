@@ -81,10 +81,12 @@ class ReadyMappingsTest {
             FeedListing listing = FeedListing.of(ReadyMappings.fitting(answer, 0, out::add), answer, 0);
 
             assertThat(listing.firstProblem()).isNull();
-            assertThat(listing.items().values()).hasSize(228).allSatisfy(item -> {
-                assertThat(item.metadata().location()).isNotNull();
-                assertThat(item.payload()).startsWith("{\"id\":");
-            });
+            assertThat(listing.items().values())
+                    .hasSize(228)
+                    .allMatch(item -> item.payload().startsWith("{\"id\":"))
+                    .filteredOn(item -> item.metadata().location() == null)
+                    .as("the roadworks with an empty geometry")
+                    .hasSize(1);
         }
     }
 

@@ -84,18 +84,21 @@ record LocationRule(@Nullable DeviceExpression when, Position position, @Nullabl
     /** Returns the {@link MarkerPoint} of a GeoJSON geometry. */
     private static Location marker(RuleValue geoJson, Evaluation evaluation) throws MissingValueException {
         JsonNode json = geoJson.json(evaluation);
+        Point marker;
         try {
             Geometry geometry = GeometryCodec.readGeoJson(json);
             evaluation.budget.charge((long) STEPS_PER_VERTEX * geometry.getNumPoints());
-            if (geometry.isEmpty()) {
-                throw new MissingValueException("the geometry is empty");
-            }
-            Point marker = MarkerPoint.of(geometry);
-            return degrees(marker.getX(), marker.getY());
+            marker = geometry.isEmpty() ? null : MarkerPoint.of(geometry);
         } catch (IllegalArgumentException e) {
             // The work before the error is unknown, and a list could repeat it for each item.
             evaluation.budget.charge(json.toString().length());
             throw new MissingValueException(geoJson + ": " + e.getMessage()).asInvalid();
+        }
+        if (marker == null) {
+            throw RuleValue.noValue(geoJson.toString());
+        }
+        try {
+            return degrees(marker.getX(), marker.getY());
         } catch (MissingValueException e) {
             throw e.asInvalid();
         }
