@@ -1,6 +1,7 @@
 package io.hereabouts.security;
 
 import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,11 +17,11 @@ import java.util.stream.Stream;
 final class ClientIds {
 
     /**
-     * The random ids that an edge assigns, and those of the console and the commands. Every user may use them, because
-     * nobody can predict one in order to take it first.
+     * The random ids that an edge assigns, and those of the commands. Every user may use them and those of the console,
+     * because nobody can predict one in order to take it first.
      */
-    private static final Pattern RANDOM = Pattern.compile(
-            "(auto|console|hereabouts|hereabouts-replay)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final Pattern RANDOM =
+            Pattern.compile("(auto|hereabouts|hereabouts-replay)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private static final EntityPattern ANY = new EntityPattern("", /* prefix= */ true);
 
@@ -50,7 +51,8 @@ final class ClientIds {
 
     static boolean allow(List<Role> roles, Identity identity) {
         return patterns(roles, identity).stream().anyMatch(ids -> ids.matches(identity.client()))
-                || RANDOM.matcher(identity.client()).matches();
+                || RANDOM.matcher(identity.client()).matches()
+                || ConsoleClientIds.contains(identity.client());
     }
 
     /** A role without the key does not lift the limit of another role, so adding a role cannot open all ids. */

@@ -10,6 +10,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.security.Acl;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -52,6 +53,7 @@ final class ConnectionLocation {
     private final BooleanSupplier wantsEveryMove;
     private final Client client;
     private final @Nullable EntityLocations entities;
+    private final boolean isConsole;
 
     // The following fields are guarded by this object's monitor.
     private @Nullable LastLocation last;
@@ -90,6 +92,7 @@ final class ConnectionLocation {
         this.wantsEveryMove = wantsEveryMove;
         this.client = client;
         this.entities = entities;
+        this.isConsole = ConsoleClientIds.contains(client.id());
         this.last = fixed.map(LastLocation::pinned).orElse(ofSession);
         if (reported != null) {
             last = LastLocation.after(last, reported, clock.millis());
@@ -107,6 +110,12 @@ final class ConnectionLocation {
      * @param key the message's key in the Kafka topic {@code publications}; ignored unless it names an entity
      */
     synchronized void recordEntity(String key) {
+        if (isConsole) {
+            // A console publishes for unrelated HTTP requests, so each message counts as the first of its connection.
+            stopFollowing();
+            firstEntity = null;
+            last = client.acl().flatMap(Acl::pinned).map(LastLocation::pinned).orElse(null);
+        }
         if (isGateway || !Keys.isEntity(key)) {
             return;
         }
