@@ -355,6 +355,26 @@ publish:
       accuracy: /acc
     time: /ts
 
+  ## Traccar Client, OsmAnd protocol
+  # Version 9 of the app posts JSON, in which -1 means unknown. Other versions post a form or a query.
+  # Sample: osmand/ann {"id": "48241179", "timestamp": "1709288100", "lat": "49.4", "lon": "8.6", "speed": "4.1",
+  #   "bearing": "90.0", "accuracy": "12.0", "batt": "80.0"}
+  - topic: 'osmand/{phone}'
+    each: '[has(payload.location) ? payload.location : payload]'
+    to: 'readings/phone/{phone}'
+    entity: 'phone/{phone}'
+    location:
+      lon: 'has(item.coords) ? item.coords.longitude : item.lon'
+      lat: 'has(item.coords) ? item.coords.latitude : item.lat'
+      accuracy: 'has(item.coords) ? item.coords.accuracy : item.accuracy'
+    time: item.timestamp
+    fields:
+      knots: >-
+        has(item.coords) ? (item.coords.speed < 0 ? null : dyn(item.coords.speed * 1.94384)) : dyn(double(item.speed))
+      battery: >-
+        has(item.coords) ? (item.battery.level < 0 ? null : dyn(item.battery.level * 100.0)) : dyn(double(item.batt))
+      alarm: "has(item.alarm) ? item.alarm : has(item.extras) && has(item.extras.alarm) ? item.extras.alarm : ''"
+
   ## ESPHome
   # These rules are last, because their topic names begin with any name.
   # Sample: homeassistant/sensor/porch/temperature/config

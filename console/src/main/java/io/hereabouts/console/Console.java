@@ -24,7 +24,6 @@ import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.runtime.http.HttpServer;
-import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
@@ -38,7 +37,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,8 +45,6 @@ import java.util.Optional;
  * Features under {@code /ogc}. Start reading at the constructor, which adds the endpoints of each feature. Thread-safe.
  */
 public final class Console implements AutoCloseable, HealthCheck {
-
-    private static final int MAX_MQTT_CLIENTS = 32;
 
     private final Started started = new Started();
     private final ConsoleConfig config;
@@ -61,8 +57,6 @@ public final class Console implements AutoCloseable, HealthCheck {
         this.config = config;
         try {
             Logins logins = new Logins(config, authenticator(metrics));
-            Shares live = new Shares("live streams and publications", MAX_MQTT_CLIENTS, Duration.ZERO);
-            Gauge.builder("hereabouts.console.clients", live::inUse).register(metrics);
             this.state = started.add(
                     LatestState.follow(config.kafka(), config.topics(), world, config.stateBytes(), metrics));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
@@ -86,7 +80,9 @@ public final class Console implements AutoCloseable, HealthCheck {
                                 config.descriptors(),
                                 config.topics().partitions())
                         .addTo(routes);
-                new LiveApi(config, live, logins, indexed).addTo(routes);
+                LiveApi live = started.add(new LiveApi(config, logins, indexed));
+                live.addTo(routes);
+                Gauge.builder("hereabouts.console.clients", live::connections).register(metrics);
                 new StateApi(state, world, positions, config.descriptors()).addTo(routes);
                 new OgcApi(origins, indexed, state).addTo(routes);
                 new OverviewApi(state).addTo(routes);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects query parameters and request bodies that an OpenAPI document does not declare. The check runs before every
@@ -27,7 +28,8 @@ public final class ApiDefinition implements Handler {
 
     private static final String PARAMETERS = ApiDefinition.class.getName() + ".parameters";
 
-    private record Operation(QueryParameters parameters, boolean takesBody) {}
+    /** @param parameters null if the query is a free-form object, which the endpoint parses itself */
+    private record Operation(@Nullable QueryParameters parameters, boolean takesBody) {}
 
     private static final Operation UNDOCUMENTED = new Operation(QueryParameters.NONE, false);
 
@@ -75,7 +77,8 @@ public final class ApiDefinition implements Handler {
         }
         HandlerType method = endpoint.method.equals(HandlerType.HEAD) ? HandlerType.GET : endpoint.method;
         Operation operation = operations.getOrDefault(key(method.name(), endpoint.path), UNDOCUMENTED);
-        http.attribute(PARAMETERS, operation.parameters().parse(http.queryString()));
+        QueryParameters declared = operation.parameters();
+        http.attribute(PARAMETERS, declared == null ? Map.of() : declared.parse(http.queryString()));
         if (!operation.takesBody()
                 && http.req().getAttribute(HttpServer.BODY) instanceof byte[] body
                 && body.length > 0) {
@@ -93,7 +96,7 @@ public final class ApiDefinition implements Handler {
                 + path.replaceAll("[{<]\\w+[>}]", "*").replaceFirst("/$", "");
     }
 
-    private static QueryParameters parameters(JsonNode document, JsonNode path, JsonNode operation) {
+    private static @Nullable QueryParameters parameters(JsonNode document, JsonNode path, JsonNode operation) {
         List<JsonNode> inQuery = Stream.of(path, operation)
                 .flatMap(each -> each.path("parameters").valueStream())
                 .map(each -> each.has("$ref")
@@ -101,6 +104,9 @@ public final class ApiDefinition implements Handler {
                         : each)
                 .filter(each -> each.path("in").asText().equals("query"))
                 .toList();
+        if (inQuery.stream().anyMatch(each -> each.at("/schema/type").asText().equals("object"))) {
+            return null;
+        }
         return new QueryParameters(
                 inQuery.stream().map(each -> each.path("name").asText()).toList(),
                 inQuery.stream()

@@ -33,7 +33,7 @@ public final class JavalinServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(JavalinServer.class);
     private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]{2,45}");
-    private static final HttpServer.Limits LIMITS = new HttpServer.Limits(250, 64 << 10, Request.MAX_BODY_BYTES);
+    private static final HttpServer.Limits LIMITS = new HttpServer.Limits(380, 64 << 10, Request.MAX_BODY_BYTES);
 
     private JavalinServer() {}
 

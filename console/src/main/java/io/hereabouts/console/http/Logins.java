@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
@@ -13,6 +14,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * that somebody who guesses the user's password from the same IP address does not lock the browser out. Thread-safe.
  */
 public final class Logins {
+
+    /** The query parameter with {@code user:password} or a token, for devices that cannot send a header. */
+    public static final String CREDENTIALS_PARAMETER = "auth";
 
     private static final int MAX_LOGINS = 10_000;
     private static final int MAX_PER_USER = 20;
@@ -63,7 +68,8 @@ public final class Logins {
     }
 
     /**
-     * Authenticates a request by its login cookie, or else by its {@code Authorization} header.
+     * Authenticates a request by its login cookie, or else by its {@code Authorization} header. Below
+     * {@link Routes#DEVICES}, the {@link #CREDENTIALS_PARAMETER} can replace that header.
      *
      * @throws HttpStatusException in the same cases as {@link HttpAuthenticator#authenticate}
      */
@@ -74,7 +80,7 @@ public final class Logins {
                 return new Request(
                         http, authenticator.reauthenticate(login.authorization(), http.ip()), login.authorization());
             }
-            String authorization = http.header("Authorization");
+            String authorization = sentAuthorization(http);
             return new Request(http, authenticator.authenticate(authorization, http.ip()), authorization);
         } catch (HttpStatusException e) {
             if (e.status() == 401 || e.status() == 403) {
@@ -93,7 +99,21 @@ public final class Logins {
 
     private @Nullable String authorization(Context http) {
         Login login = byCookie.getIfPresent(cookie(http));
-        return login == null ? http.header("Authorization") : login.authorization();
+        return login == null ? sentAuthorization(http) : login.authorization();
+    }
+
+    private static @Nullable String sentAuthorization(Context http) {
+        String header = http.header("Authorization");
+        if (header != null || !http.path().startsWith(Routes.DEVICES)) {
+            return header;
+        }
+        List<String> values = QueryParameters.split(http.queryString()).get(CREDENTIALS_PARAMETER);
+        if (values == null) {
+            return null;
+        }
+        // A value without a colon must not count as a user name, which the audit log would show.
+        String[] parts = values.get(0).split(":", 2);
+        return parts.length == 2 ? HttpAuthenticator.basic(parts[0], parts[1]) : HttpAuthenticator.basic("", parts[0]);
     }
 
     private void show(Context http) {

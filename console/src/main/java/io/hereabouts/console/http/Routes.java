@@ -28,6 +28,9 @@ public final class Routes {
     /** The path of the fallback route, which matches every request that no other route matches. */
     public static final String ANY_PATH = "/*";
 
+    /** The beginning of the paths to which devices post their own payloads. The rest of such a path is a topic name. */
+    public static final String DEVICES = "/api/publish/";
+
     static final String INTERNAL_ERROR = "internal error, see the console's log";
 
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
@@ -49,10 +52,13 @@ public final class Routes {
     private final Logins logins;
 
     /**
-     * Limits the concurrent API requests to 128, so that enough of the server's 250 threads remain for logins and
+     * Limits the concurrent API requests to 128, so that enough of the server's threads remain for logins and
      * static files.
      */
     private final Shares requests = new Shares("requests", 128, Duration.ZERO);
+
+    /** Publications have a limit of their own, so that operators can use the console while devices wait for Kafka. */
+    private final Shares publications = new Shares("publications", 128, Duration.ZERO);
 
     public Routes(RoutesConfig routes, Logins logins) {
         this.routes = routes;
@@ -103,7 +109,18 @@ public final class Routes {
      * the caller itself, before it parses any input.
      */
     public void addSelfAuthorizing(HandlerType method, String path, Endpoint endpoint) {
-        Endpoint limited = limited(requests, endpoint);
+        register(method, path, limited(requests, endpoint));
+    }
+
+    /** Adds an endpoint for POST that publishes a message. It requires a grant to publish, whatever the topic name. */
+    public void addPublishing(String path, Endpoint endpoint) {
+        register(HandlerType.POST, path, limited(publications, request -> {
+            request.caller().require(request.caller().publishes(), "a grant to publish");
+            return endpoint.answer(request);
+        }));
+    }
+
+    private void register(HandlerType method, String path, Endpoint limited) {
         Handler handler = http -> limited.answer(logins.authenticate(http.status(204)));
         if (method.equals(HandlerType.GET)) {
             addGetAndHead(routes, path, handler);
@@ -147,9 +164,10 @@ public final class Routes {
 
     private static void refuse(Context http, int status, ErrorBody body) {
         if (status == 401) {
-            // A challenge for Basic makes a GIS tool ask for a password. The page's own API must not send it,
-            // because the browser would open a dialog.
-            String basic = http.path().startsWith("/api") ? "" : "Basic realm=\"hereabouts\", charset=\"UTF-8\", ";
+            // A challenge for Basic makes a GIS tool or a device send its password. The page's own API must not send
+            // the challenge, because the browser would open a dialog.
+            boolean isForPage = http.path().startsWith("/api") && !http.path().startsWith(DEVICES);
+            String basic = isForPage ? "" : "Basic realm=\"hereabouts\", charset=\"UTF-8\", ";
             http.header("WWW-Authenticate", basic + "Bearer realm=\"hereabouts\"");
         }
         http.status(status).json(body);

@@ -6,25 +6,29 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5MessageException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.runtime.http.HttpStatusException;
-import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.mqtt.MqttCredentials;
 import io.hereabouts.runtime.mqtt.MqttFailures;
+import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.security.Credentials;
 import io.hereabouts.security.HttpAuthenticator;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -35,23 +39,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * An MQTT connection from the console to an edge, made with the credentials of an HTTP caller. The MQTT session ends
  * with the connection. If the edge refuses a packet, the method throws an {@link HttpStatusException} with a matching
- * status. Not thread-safe.
+ * status. Thread-safe.
  */
 final class EdgeConnection implements AutoCloseable {
 
     private static final int TIMEOUT_SECONDS = 40;
 
+    /** The edge holds back the messages of a user above its rate limit. After this wait, no more are added to them. */
+    private static final Duration MAX_BACKLOG = Duration.ofSeconds(10);
+
     private final URI edge;
-    private final Shares.Permit permit;
-    private final Request request;
-    private final String id;
+    private final boolean isAnonymous;
+    private final String id = ConsoleClientIds.random();
     private final Mqtt5AsyncClient client;
     private final BlockingQueue<String> end = new LinkedBlockingQueue<>();
-    private CompletableFuture<?> connected = new CompletableFuture<>();
+    private final CompletableFuture<?> connected;
 
-    EdgeConnection(ConsoleConfig config, Shares clients, Request request) {
+    /** The {@link System#nanoTime} at which each unacknowledged message was sent. The edge acknowledges in order. */
+    private final Queue<Long> unacknowledged = new ConcurrentLinkedQueue<>();
+
+    /** Begins to connect, and returns at once. */
+    EdgeConnection(ConsoleConfig config, Optional<Mqtt5SimpleAuth> credentials, Mqtt5UserProperties properties) {
         this.edge = config.edge();
-        this.request = request;
+        this.isAnonymous = credentials.isEmpty();
         Mqtt5ClientBuilder builder = Mqtt5Client.builder()
                 .serverHost(edge.getHost())
                 .serverPort(edge.getPort())
@@ -64,23 +74,31 @@ final class EdgeConnection implements AutoCloseable {
         if (edge.getScheme().startsWith("ws")) {
             builder = builder.webSocketConfig().serverPath(edge.getPath()).applyWebSocketConfig();
         }
-        this.id = "console-" + UUID.randomUUID();
         this.client = builder.identifier(id).buildAsync();
-        this.permit = clients.acquire(request.caller().owner());
+        // The client would define a topic alias even by a message that is too large to send. The edge would then close
+        // the connection at the next use of that alias.
+        this.connected = client.connectWith()
+                .simpleAuth(credentials.orElse(null))
+                .userProperties(properties)
+                .restrictions()
+                .sendTopicAliasMaximum(0)
+                .applyRestrictions()
+                .send();
+    }
+
+    /** Converts the header {@code Authorization} into the credentials of a CONNECT; empty for an anonymous caller. */
+    static Optional<Mqtt5SimpleAuth> credentials(@Nullable String authorization) {
+        Credentials credentials = HttpAuthenticator.credentials(authorization);
+        return Request.parsed("Authorization", () -> credentials
+                .password()
+                .map(password -> MqttCredentials.of(credentials.user().orElse(null), password)));
     }
 
     String id() {
         return id;
     }
 
-    void connect(Mqtt5UserProperties properties) throws InterruptedException {
-        Credentials credentials = HttpAuthenticator.credentials(request.authorization());
-        Mqtt5SimpleAuth auth = Request.parsed("Authorization", () -> credentials
-                        .password()
-                        .map(password -> MqttCredentials.of(credentials.user().orElse(null), password)))
-                .orElse(null);
-        connected =
-                client.connectWith().simpleAuth(auth).userProperties(properties).send();
+    void awaitConnected() throws InterruptedException {
         await(connected);
     }
 
@@ -98,11 +116,26 @@ final class EdgeConnection implements AutoCloseable {
         return await(client.subscribe(subscribe)).getReasonString().map(Object::toString);
     }
 
+    /** Waits for the CONNACK, publishes, and waits until the edge has acknowledged the message. */
     void publish(Mqtt5Publish publish) throws InterruptedException {
-        Optional<Throwable> error = await(client.publish(publish)).getError();
+        awaitConnected();
+        Long oldest = unacknowledged.peek();
+        if (oldest != null && System.nanoTime() - oldest > MAX_BACKLOG.toNanos()) {
+            throw new HttpStatusException(
+                    429, "earlier messages of this user still wait for its rate limit or for Kafka; try again later");
+        }
+        unacknowledged.add(System.nanoTime());
+        Optional<Throwable> error = await(
+                        client.publish(publish).whenComplete((result, failure) -> unacknowledged.poll()))
+                .getError();
         if (error.isPresent()) {
             throw refusal(error.get());
         }
+    }
+
+    /** Returns whether the connection has failed or ended, unless {@link #awaitEnd} has reported that already. */
+    boolean hasEnded() {
+        return !end.isEmpty();
     }
 
     /**
@@ -117,7 +150,6 @@ final class EdgeConnection implements AutoCloseable {
     public void close() {
         // If the CONNACK has not arrived yet, the client disconnects as soon as it arrives.
         var unused = connected.thenCompose(ack -> client.disconnect());
-        permit.close();
     }
 
     private <T> T await(CompletableFuture<T> answer) throws InterruptedException {
@@ -126,7 +158,7 @@ final class EdgeConnection implements AutoCloseable {
         } catch (ExecutionException e) {
             throw refusal(e);
         } catch (TimeoutException e) {
-            throw new HttpStatusException(504, "the edge at " + edge + " did not answer in " + TIMEOUT_SECONDS + " s");
+            throw new HttpStatusException(503, "the edge at " + edge + " did not answer in " + TIMEOUT_SECONDS + " s");
         }
     }
 
@@ -135,19 +167,26 @@ final class EdgeConnection implements AutoCloseable {
             if (cause instanceof MqttEncodeException) {
                 return new HttpStatusException(413, MqttFailures.of(cause));
             }
-            if (cause instanceof Mqtt5MessageException) {
-                return new HttpStatusException(status(cause), MqttFailures.of(cause));
+            if (cause instanceof Mqtt5MessageException refused) {
+                return new HttpStatusException(status(refused), MqttFailures.of(cause));
             }
         }
         return new HttpStatusException(
-                502, "no connection to the edge at " + edge + " (console.edge): " + MqttFailures.of(failure));
+                503, "no connection to the edge at " + edge + " (console.edge): " + MqttFailures.of(failure));
     }
 
     /** Returns the HTTP status that corresponds to the reason code of an MQTT refusal. */
-    private int status(Throwable refusal) {
+    private int status(Mqtt5MessageException refusal) {
+        if (refusal instanceof Mqtt5DisconnectException) {
+            // Another request can be the cause, and Kafka may have stored the message.
+            return 503;
+        }
+        boolean isOfPublish = refusal instanceof Mqtt5PubAckException || refusal instanceof Mqtt5PubRecException;
         return switch (MqttFailures.reasonCode(refusal).orElse(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR)) {
-            case BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED -> request.authorization() == null ? 401 : 403;
-            case QUOTA_EXCEEDED, CONNECTION_RATE_EXCEEDED -> 429;
+            case BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED -> isAnonymous ? 401 : 403;
+            // A rate limit only delays a PUBLISH, so its usual cause for this code is that Kafka cannot store it.
+            case QUOTA_EXCEEDED -> isOfPublish ? 503 : 429;
+            case CONNECTION_RATE_EXCEEDED -> 429;
             case UNSPECIFIED_ERROR, SERVER_UNAVAILABLE, SERVER_BUSY, SERVER_SHUTTING_DOWN -> 503;
             default -> 400;
         };

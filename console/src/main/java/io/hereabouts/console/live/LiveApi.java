@@ -18,9 +18,13 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,10 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The endpoints {@code /api/live}, which streams the messages of a subscription, and {@code /api/publish}. Both connect
- * to an edge with the caller's credentials, so the edge applies the caller's ACL. Thread-safe.
+ * The endpoints {@code /api/live}, which streams the messages of a subscription, and {@code /api/publish}, which takes
+ * a message that is described in JSON, or a device's own payload. All of them connect to an edge with the caller's
+ * credentials, so the edge applies the caller's ACL. Thread-safe.
  */
-public final class LiveApi {
+public final class LiveApi implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveApi.class);
 
@@ -53,20 +58,32 @@ public final class LiveApi {
             @Nullable String geofence) {}
 
     private final ConsoleConfig config;
-    private final Shares clients;
+    private final Shares streams = new Shares("live streams", 32, Duration.ZERO);
+    private final SharedConnections publishers;
     private final Logins logins;
     private final IndexedWorld world;
 
-    public LiveApi(ConsoleConfig config, Shares clients, Logins logins, IndexedWorld world) {
+    public LiveApi(ConsoleConfig config, Logins logins, IndexedWorld world) {
         this.config = config;
-        this.clients = clients;
+        this.publishers = new SharedConnections(config);
         this.logins = logins;
         this.world = world;
     }
 
     public void addTo(Routes routes) {
         routes.addSelfAuthorizing(HandlerType.POST, "/api/live", this::stream);
-        routes.addSelfAuthorizing(HandlerType.POST, "/api/publish", this::publish);
+        routes.addPublishing("/api/publish", this::publish);
+        routes.addPublishing(Routes.DEVICES + "<topic>", this::publishPayload);
+    }
+
+    /** Returns the number of MQTT connections to edges. */
+    public long connections() {
+        return streams.inUse() + publishers.size();
+    }
+
+    @Override
+    public void close() {
+        publishers.close();
     }
 
     private @Nullable Void stream(Request request) {
@@ -79,11 +96,15 @@ public final class LiveApi {
                 .userProperties(new SubscribeProperties(asked.properties()).toMqtt(config.names()))
                 .build();
         LiveBuffer buffer = new LiveBuffer(config.names());
-        try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
-            connection.connect(properties(null, asked.location(), null)
-                    .extend()
-                    .add(config.names().eventTime(), EventTimeProperty.ALWAYS)
-                    .build());
+        Mqtt5UserProperties ofConnect = properties(null, asked.location(), null)
+                .extend()
+                .add(config.names().eventTime(), EventTimeProperty.ALWAYS)
+                .build();
+        Shares.Permit permit = streams.acquire(request.caller().owner());
+        try (permit;
+                var connection =
+                        new EdgeConnection(config, EdgeConnection.credentials(request.authorization()), ofConnect)) {
+            connection.awaitConnected();
             LiveStatus status = new LiveStatus();
             connection.listen(status.interceptStatuses(publish -> buffer.add(publish, Instant.now()), subscribe));
             Optional<String> reason = connection.subscribe(subscribe);
@@ -103,16 +124,15 @@ public final class LiveApi {
     }
 
     private @Nullable Void publish(Request request) throws InterruptedException {
-        request.caller().require(request.caller().publishes(), "a grant to publish");
         Publish asked = request.body(Publish.class);
-        String topic = Request.mqttString("topic", Request.required("topic", asked.topic()));
+        MqttTopic topic = topic(Request.required("topic", asked.topic()));
         int qos = Objects.requireNonNullElse(asked.qos(), 1);
         if (qos != 1 && qos != 2) {
             throw new HttpStatusException(
                     400, "qos: is " + qos + ", expected 1 or 2, because the edge cannot report a refusal at QoS 0");
         }
         var builder = Mqtt5Publish.builder()
-                .topic(Request.parsed("topic", () -> MqttTopic.of(topic)))
+                .topic(topic)
                 .payload(Objects.requireNonNullElse(asked.payload(), "").getBytes(UTF_8))
                 .qos(qos(qos))
                 .retain(asked.retain())
@@ -122,11 +142,27 @@ public final class LiveApi {
                 ? builder.build()
                 : Request.parsed("expiryInterval", () -> builder.messageExpiryInterval(seconds)
                         .build());
-        try (EdgeConnection connection = new EdgeConnection(config, clients, request)) {
-            connection.connect(Mqtt5UserProperties.of());
-            connection.publish(publish);
-        }
+        publishers.publish(request.authorization(), publish);
         return null;
+    }
+
+    /** Answers with an empty array, because OwnTracks expects a list of messages for the phone. */
+    private List<Object> publishPayload(Request request) throws InterruptedException {
+        Context http = request.http();
+        // Javalin's path parameter would lack a slash at the end, which is significant in a topic name.
+        String encoded = http.path().substring(Routes.DEVICES.length()).replace("+", "%2B");
+        publishers.publish(
+                request.authorization(),
+                Mqtt5Publish.builder()
+                        .topic(topic(URLDecoder.decode(encoded, UTF_8)))
+                        .payload(PostedPayload.of(request.bytes(), http.contentType(), http.queryString()))
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .build());
+        return List.of();
+    }
+
+    private static MqttTopic topic(String name) {
+        return Request.parsed("topic", () -> MqttTopic.of(Request.mqttString("topic", name)));
     }
 
     /** Returns the user properties of a message. An invalid value causes an error that names it. */

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a router, resolver or edge in a child process. The process reports the port {@code http}, and an edge also
- * {@code mqtt}.
+ * Runs a component in a child process. The process reports the port {@code http}, an edge also {@code mqtt}, and a
+ * console {@code console}.
  */
 final class ComponentMain {
 
@@ -45,6 +45,7 @@ final class ComponentMain {
             Runtime.getRuntime().addShutdownHook(new Thread(component::close));
             Map<String, Integer> ports = new HashMap<>(Map.of("http", component.httpPort()));
             component.mqttPort().ifPresent(port -> ports.put("mqtt", port));
+            component.consoleUrl().ifPresent(url -> ports.put("console", url.getPort()));
             ParentProcess.reportReady(ports);
             ParentProcess.reportFailure(component.end().toCompletableFuture().join());
             component.close();

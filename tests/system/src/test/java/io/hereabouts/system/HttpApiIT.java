@@ -367,8 +367,11 @@ class HttpApiIT {
         for (Operation operation : operations()) {
             String method = operation.method();
             String url = operation.url();
-            assertThat(error(root.expect(400, method, url + "?colour=red", "")))
-                    .startsWith("colour: unknown parameter, expected ");
+            // The query of a device is its payload.
+            if (!url.equals("publish/0")) {
+                assertThat(error(root.expect(400, method, url + "?colour=red", "")))
+                        .startsWith("colour: unknown parameter, expected ");
+            }
             JsonNode declared = operation.definition().path("requestBody");
             boolean takesJson =
                     declared.isMissingNode() || declared.path("content").has("application/json");
@@ -419,7 +422,7 @@ class HttpApiIT {
         }
 
         assertThat(withoutPermission)
-                .containsOnly("session", "rules/schema", "constraint", "live", "publish", "explain");
+                .containsOnly("session", "rules/schema", "constraint", "live", "publish", "publish/0", "explain");
     }
 
     @Test
@@ -559,10 +562,10 @@ class HttpApiIT {
     @Test
     void shouldServeOthersWhileLoginsAreUnfinished() throws Exception {
         try (var stalled = new StalledConnections(console.getPort())) {
-            stalled.open(300, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
+            stalled.open(400, "POST /api/session HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{");
 
             assertThatOthersSubscribeAndReceive();
-            assertThat(stalled.unanswered()).isEqualTo(300);
+            assertThat(stalled.unanswered()).isEqualTo(400);
         }
     }
 
@@ -570,7 +573,7 @@ class HttpApiIT {
     @Tag("slow")
     void shouldServeOthersWhileClientsDoNotReadTheirResponses() throws Exception {
         try (var stalled = new StalledConnections(console.getPort())) {
-            stalled.open(300, "GET /ol/ol.js HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(8));
+            stalled.open(400, "GET /ol/ol.js HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(8));
 
             // The limit is shorter than the idle timeout, which would otherwise free the threads.
             await().atMost(Duration.ofSeconds(25)).until(() -> stalled.unanswered() == 0);
@@ -581,7 +584,7 @@ class HttpApiIT {
     @Test
     void shouldAuthorizeBeforeParsing() throws Exception {
         ApiClient anonymous = new ApiClient(console, "Accept", "*/*");
-        for (String path : List.of("constraint", "live", "publish", "resolve")) {
+        for (String path : List.of("constraint", "live", "publish", "publish/a", "resolve")) {
             anonymous.expect(401, "POST", path, "[");
             as("idle").expect(403, "POST", path, "[");
         }

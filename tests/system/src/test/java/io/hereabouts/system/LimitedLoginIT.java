@@ -159,6 +159,7 @@ class LimitedLoginIT {
             subscribe live {'topicFilter':'fleet/#'}
             subscribe live {'topicFilter':'warnings','properties':{'geofence':'AROUND (van/rival/named, 100)'}}
             publish publish {'topic':'fleet/rival','entity':'van/rival/named'}
+            publishPayload publish/fleet%2Frival {'id':'named'}
             explain explain EXPLAIN_OTHER
             getLandingPage ../ogc
             getConformance ../ogc/conformance

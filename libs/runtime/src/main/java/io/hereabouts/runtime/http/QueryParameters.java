@@ -3,8 +3,10 @@ package io.hereabouts.runtime.http;
 import io.hereabouts.model.text.Spelling;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,19 +43,32 @@ public record QueryParameters(List<String> names, Set<String> repeatable) {
      * @throws HttpStatusException 400 if a parameter is unknown, repeated, or not correctly percent-encoded
      */
     public Map<String, String> parse(@Nullable String query) {
-        Map<String, String> values = new HashMap<>();
-        for (String parameter : Objects.requireNonNullElse(query, "").split("&", -1)) {
-            if (parameter.isEmpty()) {
-                continue;
-            }
-            String[] parts = parameter.split("=", 2);
-            String name = decode("query", parts[0]);
+        Map<String, String> first = new HashMap<>();
+        split(query).forEach((name, values) -> {
             if (!names.contains(name)) {
                 throw unknown("parameter", name, names);
             }
-            String value = parts.length == 2 ? decode(name, parts[1]) : "";
-            if (values.putIfAbsent(name, value) != null && !repeatable.contains(name)) {
+            if (values.size() > 1 && !repeatable.contains(name)) {
                 throw new HttpStatusException(400, name + ": is repeated, expected one value");
+            }
+            first.put(name, values.get(0));
+        });
+        return first;
+    }
+
+    /**
+     * Returns all values of each parameter in a query or a form, in the order in which they occur.
+     *
+     * @throws HttpStatusException 400 if a parameter is not correctly percent-encoded
+     */
+    public static Map<String, List<String>> split(@Nullable String query) {
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        for (String parameter : Objects.requireNonNullElse(query, "").split("&", -1)) {
+            if (!parameter.isEmpty()) {
+                String[] parts = parameter.split("=", 2);
+                String name = decode("query", parts[0]);
+                values.computeIfAbsent(name, unused -> new ArrayList<>())
+                        .add(parts.length == 2 ? decode(name, parts[1]) : "");
             }
         }
         return values;

@@ -1,0 +1,63 @@
+package io.hereabouts.console.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.Logins;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.QueryParameters;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Converts a device's HTTP request into the payload of a message. Stateless. */
+final class PostedPayload {
+
+    private static final String FORM_TYPE = "application/x-www-form-urlencoded";
+    private static final int MAX_FORM_BYTES = 64 << 10;
+
+    /**
+     * Matches UTF-8 text that begins with a name and {@code =}. The content type alone does not identify a form,
+     * because curl and many devices send that type with JSON and with binary data too.
+     */
+    private static final Pattern FORM = Pattern.compile("[\\w%][\\w%.+\\[\\]-]*+=[^\\p{Cntrl}\\uFFFD]*+");
+
+    private PostedPayload() {}
+
+    /**
+     * Returns the body as it is, unless it is a form, or it is empty and the URL has a query. The fields of that form
+     * or query become a JSON object of strings, in which a repeated field is an array. Credentials are left out.
+     *
+     * @param query the part of the URL after {@code ?}, percent-encoded
+     * @throws HttpStatusException 400 if a field is not correctly percent-encoded, or 413 if a form is too large
+     */
+    static byte[] of(byte[] body, @Nullable String contentType, @Nullable String query) {
+        if (body.length == 0) {
+            return toJson(query);
+        }
+        if (contentType == null || !contentType.regionMatches(true, 0, FORM_TYPE, 0, FORM_TYPE.length())) {
+            return body;
+        }
+        String text = new String(body, UTF_8);
+        if (!FORM.matcher(text).matches()) {
+            return body;
+        }
+        if (body.length > MAX_FORM_BYTES) {
+            throw new HttpStatusException(413, "body: is a form of more than " + MAX_FORM_BYTES + " bytes");
+        }
+        return toJson(text);
+    }
+
+    private static byte[] toJson(@Nullable String form) {
+        ObjectNode json = Request.JSON.createObjectNode();
+        QueryParameters.split(form).forEach((name, values) -> {
+            if (values.size() == 1) {
+                json.put(name, values.get(0));
+            } else {
+                values.forEach(json.putArray(name)::add);
+            }
+        });
+        json.remove(Logins.CREDENTIALS_PARAMETER);
+        return json.isEmpty() ? new byte[0] : json.toString().getBytes(UTF_8);
+    }
+}
