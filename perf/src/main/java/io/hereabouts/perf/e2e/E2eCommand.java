@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
             RecordingBenchmark.class,
             ListsBenchmark.class,
             FeedBenchmark.class,
+            PostBenchmark.class,
             FleetBenchmark.class,
             SessionsBenchmark.class,
             RestartBenchmark.class,

@@ -128,6 +128,13 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldStoreEveryPostedMessage() throws Exception {
+        Result result = Benchmarks.run("e2e post --clients 2 --seconds 1 --rounds 1");
+
+        assertThat(result.invariants()).contains(new Invariant("refused messages", 0, 0));
+    }
+
+    @Test
     void shouldResumeSessionsAfterARestart() throws Exception {
         Result result = Benchmarks.run("e2e restart --sessions 200");
 
