@@ -58,7 +58,6 @@ import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,7 +95,6 @@ class FeedSourceIT {
     }
 
     @Test
-    @Tag("real-data")
     void shouldShowEachOfOslosAnswersAndPublishOnlyChangesThroughFaultsAndKills() throws Exception {
         Path feeds = PublishedData.require("feeds").resolve("feeds");
         List<PhysicalEntity> world = new ArrayList<>(List.of(
@@ -262,7 +260,6 @@ class FeedSourceIT {
     }
 
     @Test
-    @Tag("real-data")
     void shouldGiveAustinsBusesTheSameVisitsAsTheirReplay() throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         start(

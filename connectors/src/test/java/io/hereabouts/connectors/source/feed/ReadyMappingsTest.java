@@ -72,7 +72,7 @@ class ReadyMappingsTest {
     }
 
     @Test
-    @Tag("real-data")
+    @Tag("extended")
     void shouldReadAllOfBerlinsRoadworks() throws Exception {
         Path file = PublishedData.require("feeds").resolve("feeds/berlin-roadworks-2023-02-06.geojson.gz");
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
