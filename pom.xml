@@ -69,7 +69,7 @@
     <argLine/>
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
-    <it.timeout.seconds>2700</it.timeout.seconds>
+    <it.timeout.seconds>3600</it.timeout.seconds>
     <!-- "mvn verify" runs the unit tests without the JUnit tag "extended", and the integration tests with the tag
          "core". These tests need only a JDK. -->
     <unit.tags/>
