@@ -50,9 +50,6 @@ class RuleSetTest {
                         "publish:\n- {topic: 'a/{username}'}\n- {topic: 'a/{x}'}\n- {topic: 'a/+'}",
                         "line 4: publish[2].topic: never applies, because publish[1] matches the same topic names"),
                 arguments(
-                        "publish: [{topic: a, time: /t, location: {lon: /x, lat: /y, time: /t}}]",
-                        "line 1: publish[0].time: is also in 'location'"),
-                arguments(
                         "alarms: {a: {topic: 'gps/{id}', raise: 'true'}}", "line 1: alarms.a.topic: has a placeholder"),
                 arguments(
                         "collections: {a: {geofences: {moving: 'b*'}, distance: 5, payload: [/speed]}}",

@@ -16,6 +16,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.security.Security;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.text.Sha256;
@@ -92,6 +93,7 @@ final class PublicationReader {
     private final Publishing publishing;
     private final Devices devices;
     private final UnrecognizedMessages unrecognized;
+    private final FirstCopies firstCopies = new FirstCopies();
 
     PublicationReader(
             EdgeConfig config,
@@ -134,12 +136,31 @@ final class PublicationReader {
                 && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
-        return authorize(client, message, ofRule, rule);
+        return datedLikeFirstCopy(authorize(client, message, ofRule, rule));
     }
 
     /** Authorizes a message with a valid topic name, whose rule has been evaluated already. */
     Authorized authorize(Client client, ApplicationMessage message, Metadata ofRule) throws RefusedException {
         return authorize(client, message, ofRule, /* rule= */ null);
+    }
+
+    /**
+     * Gives a message with a {@code message-id} the time of its first copy. That is the time of arrival if the first
+     * copy had no plausible time. Only an authorized message may decide the time of others.
+     */
+    Authorized datedLikeFirstCopy(Authorized authorized) {
+        Metadata read = authorized.ofRule();
+        String id = read.messageId();
+        if (id == null || authorized.isReplayed()) {
+            return authorized;
+        }
+        ApplicationMessage message = authorized.message();
+        long now = now();
+        long reported = read.time().orElse(now);
+        long own = MessageTime.isPlausible(reported, now) ? reported : now;
+        long time = firstCopies.timeOf(authorized.key(), message.topic(), id, message.payload(), own, now);
+        return new Authorized(
+                authorized.client(), message, authorized.key(), read.dated(time), false, authorized.scope());
     }
 
     private Authorized authorize(
@@ -326,8 +347,13 @@ final class PublicationReader {
     /** Creates the Kafka record of a PUBLISH. Its publication id cannot be predicted from earlier ids. */
     Publication record(Authorized authorized, Placement placement) {
         Publication publication = recordAsReceived(authorized, placement);
-        // The location of a device rule carries the rule's time. Without that location, a user property must carry it.
-        if (!placement.byRule()
+        // The location of a device rule carries the rule's time. Without that location, or if the fix has another time,
+        // a user property must carry it.
+        ReportedLocation at = placement.location();
+        boolean isInLocation = placement.byRule()
+                && at != null
+                && at.time().equals(authorized.ofRule().time());
+        if (!isInLocation
                 && authorized.message().properties().first(names.eventTime()).isEmpty()) {
             authorized.ofRule().time().ifPresent(time -> publication
                     .getUserProperties()

@@ -238,7 +238,7 @@ final class PublishHandler implements PublishIntake {
     /** Publishes a derived message. If the retained memory is full, the message is delivered but not retained. */
     private CompletableFuture<Void> publishDerived(
             ApplicationMessage message, Metadata metadata, PublishRule.Match rule) throws RefusedException {
-        Authorized authorized = reader.authorize(client, message, metadata);
+        Authorized authorized = reader.datedLikeFirstCopy(reader.authorize(client, message, metadata));
         String key = authorized.key();
         boolean hasEnded =
                 !message.payload().hasRemaining() && metadata.expires().isPresent();

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A CEL expression in a mapping, such as {@code payload.pos.split(',')[0]}. The variables are {@code topic},
- * {@code clientid}, {@code username}, {@code payload} (the decoded payload), {@code text} (the payload as a string),
+ * {@code clientid}, {@code username}, {@code arrival} (when an edge has received the message, in seconds since 1970),
+ * {@code payload} (the decoded payload), {@code text} (the payload as a string),
  * {@code item} (an element of a list or an object in the payload), {@code key} (the item's key in that object),
  * {@code event_time} (the time that the mapping has read) and {@code kafka} (the key and the timestamp of a record).
  * The language is that of a {@link ContentFilter}. Immutable and thread-safe.
@@ -28,6 +29,7 @@ public final class DeviceExpression {
             "topic", SimpleType.STRING,
             "clientid", SimpleType.STRING,
             "username", SimpleType.STRING,
+            "arrival", SimpleType.DOUBLE,
             "payload", SimpleType.DYN,
             "text", SimpleType.STRING,
             "item", SimpleType.DYN,

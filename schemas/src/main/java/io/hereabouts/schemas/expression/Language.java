@@ -267,12 +267,22 @@ final class Language {
         return cel;
     }
 
-    /** Returns the first object of a list whose member {@code key} is this string, number or Boolean; or else null. */
+    /**
+     * Returns the first object of a list whose member {@code key} is this string, number or Boolean, or is one of the
+     * strings in this list; or else null.
+     */
     private static Object lookup(List<?> list, String key, Object value) {
         Object wanted = value instanceof Number number ? (Object) number.doubleValue() : value;
         boolean isScalar = wanted instanceof String || wanted instanceof Double || wanted instanceof Boolean;
-        for (Object element : isScalar ? list : List.of()) {
-            if (element instanceof Map<?, ?> object && wanted.equals(object.get(key))) {
+        Set<String> names = new TreeSet<>();
+        if (value instanceof List<?> several) {
+            several.stream().filter(String.class::isInstance).forEach(name -> names.add((String) name));
+        }
+        for (Object element : isScalar || !names.isEmpty() ? list : List.of()) {
+            if (element instanceof Map<?, ?> object
+                    && (isScalar
+                            ? wanted.equals(object.get(key))
+                            : object.get(key) instanceof String name && names.contains(name))) {
                 return object;
             }
         }

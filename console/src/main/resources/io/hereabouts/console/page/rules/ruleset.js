@@ -298,13 +298,14 @@ export function orphansOf(rules, rule) {
 }
 
 /**
- * Returns a publish rule with the keys for the time beside `location`, where the form edits them.
+ * Returns a publish rule with the keys for the time beside `location`, where the form edits them. If the rule has
+ * both times, the one inside `location` is that of the fix, and stays there.
  *
  * @param {Keys} rule
  * @returns {Keys}
  */
 export function withTimeOutside(rule) {
-    if (valueAt(rule, 'location.time') == null) return rule;
+    if (valueAt(rule, 'location.time') == null || rule.time != null) return rule;
     const inside = Object.entries(Object(rule.location));
     const isTime = (/** @type {[string, unknown]} */ [name]) => name.startsWith('time');
     const location = Object.fromEntries(inside.filter((entry) => !isTime(entry)));

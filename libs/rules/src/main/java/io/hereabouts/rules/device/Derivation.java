@@ -80,7 +80,8 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
                         one.metadata().expires(),
                         false,
                         false,
-                        Map.of()),
+                        Map.of(),
+                        null),
                 /* hasOwnTime= */ false,
                 Map.of());
         return new Derivation(

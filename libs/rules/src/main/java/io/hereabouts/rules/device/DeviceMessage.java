@@ -1,6 +1,7 @@
 package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.edgeapi.SampleMessage;
@@ -34,6 +35,7 @@ public record DeviceMessage(String topic, ByteBuffer payload, String client, Str
             case "topic" -> TextNode.valueOf(topic);
             case "clientid" -> TextNode.valueOf(client);
             case "username" -> TextNode.valueOf(user);
+            case "arrival" -> DoubleNode.valueOf(arrival / 1000.0);
             default -> MissingNode.getInstance();
         };
     }

@@ -63,6 +63,8 @@ public final class Mapping {
     private final boolean isEntityOfTopic;
     private final @Nullable LocationRule location;
     private final @Nullable TimeRule time;
+    private final @Nullable TimeRule fixTime;
+    private final @Nullable RuleValue messageId;
     private final Scope.@Nullable Text geofence;
     private final @Nullable TimeRule expires;
     private final @Nullable Map<String, RuleValue> fields;
@@ -91,7 +93,11 @@ public final class Mapping {
         this.isEntityOfTopic = entity != null
                 && scope.readsOnlyWildcards(written.text("entity").orElseThrow());
         Optional<StrictObject> section = written.object("location");
-        this.time = readTime(written, section, scope).orElse(null);
+        Optional<TimeRule> ofMessage = readTime(written, scope);
+        this.fixTime =
+                section.flatMap(keys -> readFixTime(keys, ofMessage, scope)).orElse(null);
+        this.time = ofMessage.orElse(fixTime);
+        this.messageId = written.parsed("message-id", scope::scalar).orElse(null);
         this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
         this.geofence = written.parsed("geofence", text -> geofenceTemplate(text, scope))
                 .orElse(null);
@@ -136,20 +142,30 @@ public final class Mapping {
         if (Stream.of("format", "each", "fields").noneMatch(written::has)) {
             written.require("to");
         }
+        if (written.has("time") && written.hasObjectWith("location", "time")) {
+            written.problem("time", "is also in 'location', expected only one of the two");
+        }
+        if (written.has("message-id")) {
+            written.problem("message-id", "is only for publish rules");
+        }
         return new Mapping(written, variables, List.of(), limits);
     }
 
-    /** Reads the keys for the time, which stored rules may also have inside {@code location}. */
-    private static Optional<TimeRule> readTime(StrictObject written, Optional<StrictObject> location, Scope scope) {
-        location.filter(TimeRule::hasOptions).ifPresent(keys -> keys.require("time"));
+    private static Optional<TimeRule> readTime(StrictObject written, Scope scope) {
         if (TimeRule.hasOptions(written) && !written.has("expires")) {
             written.require("time");
         }
-        Optional<TimeRule> inLocation = location.flatMap(keys -> TimeRule.read(keys, "time", scope));
-        if (inLocation.isPresent() && written.has("time")) {
-            written.problem("time", "is also in 'location', expected only one of the two");
+        return TimeRule.read(written, "time", scope);
+    }
+
+    /** Reads {@code time} inside {@code location}. Unless it has a format of its own, it has that of the message. */
+    private static Optional<TimeRule> readFixTime(StrictObject location, Optional<TimeRule> ofMessage, Scope scope) {
+        if (TimeRule.hasOptions(location)) {
+            return TimeRule.read(location.require("time"), "time", scope);
         }
-        return TimeRule.read(written, "time", scope).or(() -> inLocation);
+        return TimeRule.read(location, "time", scope).map(own -> ofMessage
+                .map(other -> new TimeRule(own.value(), other.format(), other.zone()))
+                .orElse(own));
     }
 
     /** Parses the template. A geofence with placeholders can only be validated when it is published. */
@@ -236,6 +252,19 @@ public final class Mapping {
             missing.put("time", e.reason());
         }
         evaluation.hasOwnTime = millis.isPresent() && (each == null || !evaluation.hasReadPayload);
+        try {
+            if (at != null) {
+                at = at.dated(
+                        fixTime == null || fixTime.equals(time)
+                                ? millis
+                                : OptionalLong.of(fixTime.millis(evaluation, id)));
+            }
+        } catch (MissingValueException e) {
+            // With the time of the message, an old fix would pass for a new one.
+            at = null;
+            isRejected = true;
+            missing.put("location", e.reason());
+        }
         String fence = null;
         try {
             fence = geofence == null ? null : geofenceText(geofence.of(evaluation));
@@ -248,8 +277,15 @@ public final class Mapping {
         } catch (MissingValueException e) {
             missing.put("expires", e.reason());
         }
-        return new Metadata(
-                id, at == null ? null : at.dated(millis), millis, fence, end, isRejected, isInvalid, missing);
+        return new Metadata(id, at, millis, fence, end, isRejected, isInvalid, missing, messageId(evaluation));
+    }
+
+    private @Nullable String messageId(Evaluation evaluation) {
+        try {
+            return messageId == null ? null : messageId.identifier(evaluation);
+        } catch (MissingValueException e) {
+            return null;
+        }
     }
 
     /** Makes the publications of one input. A bad item does not affect the others. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The values that a mapping has read from a message, or from one of its items. A value is absent if the mapping
  * does not define it, or if it is listed in {@code missing}. Immutable.
  *
- * @param location the location, which also carries the time
+ * @param location the location, which carries the time of the fix; that is {@code time} unless the rule reads both
  * @param time the event time, in milliseconds since 1970
  * @param geofence the text of the message's geofence, which has not been parsed
  * @param expires when the message ends, in milliseconds since 1970
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasInvalidPosition whether the position is out of range, is not numeric, or has only one coordinate
  * @param missing for each value that could not be read, the reason. The keys are {@code entity}, {@code location},
  *     {@code accuracy}, {@code time}, {@code geofence} and {@code expires}, in this order.
+ * @param messageId the id that all copies of the message share
  */
 public record Metadata(
         @Nullable EntityId entity,
@@ -29,7 +30,8 @@ public record Metadata(
         OptionalLong expires,
         boolean hasRejectedPosition,
         boolean hasInvalidPosition,
-        Map<String, String> missing) {
+        Map<String, String> missing,
+        @Nullable String messageId) {
 
     /** The metadata of a message that no rule describes. */
     public static final Metadata NONE = of(null);
@@ -37,7 +39,16 @@ public record Metadata(
     private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
 
     static Metadata of(@Nullable EntityId entity) {
-        return new Metadata(entity, null, OptionalLong.empty(), null, OptionalLong.empty(), false, false, Map.of());
+        return new Metadata(
+                entity, null, OptionalLong.empty(), null, OptionalLong.empty(), false, false, Map.of(), null);
+    }
+
+    /** Returns these values with another event time. A fix that has a time of its own keeps it. */
+    public Metadata dated(long millis) {
+        OptionalLong other = OptionalLong.of(millis);
+        ReportedLocation at = location != null && location.time().equals(time) ? location.dated(other) : location;
+        return new Metadata(
+                entity, at, other, geofence, expires, hasRejectedPosition, hasInvalidPosition, missing, messageId);
     }
 
     /**

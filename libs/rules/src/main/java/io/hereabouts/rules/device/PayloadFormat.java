@@ -46,14 +46,15 @@ interface PayloadFormat {
         return read.orElseGet(() -> named("json", maxTokens));
     }
 
-    private static PayloadFormat named(String name, int maxTokens) {
+    static PayloadFormat named(String name, int maxTokens) {
         return switch (name) {
             case "json" -> ofJackson("JSON", JsonFactory.builder(), maxTokens);
             case "cbor" -> ofJackson("CBOR", CBORFactory.builder(), maxTokens);
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
+            case "senml" -> new SenmlFormat(named("json", maxTokens), named("cbor", maxTokens));
             default ->
                 throw new IllegalArgumentException(
-                        "expected json, cbor, gtfs-realtime or {protobuf: {descriptor: <base64>, message: <name>}}");
+                        "expected json, cbor, gtfs-realtime, senml or {protobuf: {descriptor: <base64>, message: <name>}}");
         };
     }
 

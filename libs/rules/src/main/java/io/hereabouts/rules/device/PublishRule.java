@@ -29,7 +29,7 @@ public final class PublishRule {
         // The names in an invalid pattern are still accepted in templates, so that one mistake gives one error.
         List<String> wildcards = pattern.map(TopicPattern::variables)
                 .orElseGet(() -> TopicPattern.namesIn(written.text("topic").orElse("")));
-        this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER), wildcards, MappingLimits.MESSAGE);
+        this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER, "arrival"), wildcards, MappingLimits.MESSAGE);
         this.locatesClient = written.flag("locates-client");
         this.hasLocation = written.has("location");
         this.entityPrefix =

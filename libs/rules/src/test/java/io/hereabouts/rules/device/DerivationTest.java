@@ -8,10 +8,12 @@ import com.google.transit.realtime.GtfsRealtime.FeedMessage;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StrictObject;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -171,6 +173,27 @@ class DerivationTest {
         assertThat(payloads(derive(
                         keys, "{\"values\":[7,{\"type\":\"P2\",\"n\":2},{\"type\":\"P1\",\"value\":\"41.50\"}]}")))
                 .containsExactly("{\"pm10\":41.5,\"second\":\"P2\",\"tested\":true}");
+    }
+
+    @Test
+    void shouldGiveAFixItsOwnTimeOrLeaveItOut() throws Exception {
+        String keys = "each: payload\nto: out\ntime: item.sent\ntime-format: epoch-millis\n"
+                + "location: {lon: item.x, lat: item.x, time: item.fix}";
+
+        Derivation derivation = derive(keys, "[{\"x\":1,\"fix\":5,\"sent\":8},{\"x\":1,\"sent\":9}]");
+
+        Metadata old = derivation.publications().get(0).metadata();
+        assertThat(old.time()).hasValue(8);
+        assertThat(Objects.requireNonNull(old.location()).time()).hasValue(5);
+        assertThat(derivation.publications().get(1).metadata().location()).isNull();
+    }
+
+    @Test
+    void shouldRefuseTheKeysThatOnlyAnEdgeCanApply() {
+        String mapping = "{to: out, message-id: /id, time: /t, location: {lon: /x, lat: /y, time: /f}}";
+
+        assertThatThrownBy(() -> StrictObject.readYaml(mapping, "keys", keys -> Mapping.read(keys, Set.of())))
+                .hasMessageContainingAll("is also in 'location'", "is only for publish rules");
     }
 
     @Test

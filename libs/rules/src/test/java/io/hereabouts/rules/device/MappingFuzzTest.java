@@ -66,6 +66,7 @@ class MappingFuzzTest {
     @FuzzTest(maxDuration = "10m")
     void shouldDecodeCborWithinLimits(byte @NotNull @WithLength(max = MAX_PAYLOAD) [] payload) {
         check("format: cbor\nto: 'out/{/0}'\ntime: /0", payload);
+        check("format: senml\nto: out\neach: payload", payload);
         check("format: cbor\nto: out\neach: payload\nlocation: {lon: item, lat: /0}", payload);
     }
 
