@@ -5,16 +5,30 @@
 # of a topic name and a payload. A rule with 'to' publishes on readings/<entity>, so the publisher needs a grant there.
 publish:
   ## The Things Stack
-  # The fields are those of the device's payload formatter. The position is from there too, or else from the registry.
-  # Sample: v3/farm@ttn/devices/cow-7/up {"received_at": "2024-03-01T10:15:00.123456789Z", "uplink_message":
-  #   {"decoded_payload": {"battery": 80, "latitude": 49.4, "longitude": 8.6}}}
-  - topic: 'v3/+/devices/{device}/up'
-    each: '[has(payload.uplink_message.decoded_payload) ? payload.uplink_message.decoded_payload : {}]'
-    to: 'readings/lora/{device}'
-    entity: 'lora/{device}'
+  # The fields are those of the device's payload formatter, or else the raw payload in Base64. The position is from the
+  # formatter too, or else from the registry, unless the device has ever reported one.
+  # Sample: v3/farm@ttn/devices/cow-7/up {"end_device_ids": {"device_id": "cow-7"},
+  #   "received_at": "2024-03-01T10:15:00.123456789Z",
+  #   "uplink_message": {"decoded_payload": {"battery": 80, "latitude": 49.4, "longitude": 8.6}}}
+  - topic: 'v3/+/devices/+/up'
+    each: >-
+      !has(payload.uplink_message) ? []
+      : has(payload.uplink_message.decoded_payload) && payload.uplink_message.decoded_payload != {}
+      ? [payload.uplink_message.decoded_payload]
+      : !has(payload.uplink_message.frm_payload) ? [{}]
+      : [{'frm_payload': payload.uplink_message.frm_payload,
+      'f_port': has(payload.uplink_message.f_port) ? payload.uplink_message.f_port : 0.0}]
+    to: 'readings/lora/{/end_device_ids/device_id}'
+    entity: 'lora/{/end_device_ids/device_id}'
     location:
-      lon: 'has(item.longitude) ? item.longitude : payload.uplink_message.locations.user.longitude'
-      lat: 'has(item.latitude) ? item.latitude : payload.uplink_message.locations.user.latitude'
+      lon: >-
+        has(item.longitude) ? item.longitude : has(item.Longitude) ? item.Longitude : has(item.lon) ? item.lon
+        : has(item.gps_0) ? item.gps_0.longitude : has(item.gps_1) ? item.gps_1.longitude
+        : 'frm-payload' in payload.uplink_message.locations ? null : payload.uplink_message.locations.user.longitude
+      lat: >-
+        has(item.latitude) ? item.latitude : has(item.Latitude) ? item.Latitude : has(item.lat) ? item.lat
+        : has(item.gps_0) ? item.gps_0.latitude : has(item.gps_1) ? item.gps_1.latitude
+        : 'frm-payload' in payload.uplink_message.locations ? null : payload.uplink_message.locations.user.latitude
     time: /received_at
   # Sample: v3/farm@ttn/devices/cow-7/join
   - {topic: 'v3/+/devices/+/join'}
@@ -26,32 +40,44 @@ publish:
   - {topic: 'v3/+/devices/+/service/data'}
 
   ## ChirpStack 4
-  # The fields and the position are those of the device's codec.
+  # The fields and the position are those of the device's codec. Without a codec, 'data' is the raw payload in Base64.
   # Sample: application/17/device/a84041000000b001/event/up {"time": "2024-03-01T10:15:00+00:00",
   #   "object": {"level": 41, "latitude": 49.4, "longitude": 8.6}}
   - topic: 'application/+/device/{eui}/event/up'
-    each: '[has(payload.object) ? payload.object : {}]'
+    each: >-
+      has(payload.object) && payload.object != null && payload.object != {} ? [payload.object]
+      : has(payload.data) ? [{'data': payload.data, 'fPort': has(payload.fPort) ? payload.fPort : 0.0}] : [{}]
     to: 'readings/lora/{eui}'
     entity: 'lora/{eui}'
-    location: {lon: item.longitude, lat: item.latitude}
+    location:
+      lon: 'has(item.Longitude) ? item.Longitude : has(item.lon) ? item.lon : item.longitude'
+      lat: 'has(item.Latitude) ? item.Latitude : has(item.lat) ? item.lat : item.latitude'
     time: /time
   # Sample: application/17/device/a84041000000b001/event/status {"time": "2024-03-01T10:15:00Z", "batteryLevel": 80}
   - {topic: 'application/+/device/{eui}/event/status', entity: 'lora/{eui}', time: /time}
-  # Check that the rules for up and status come first, as this rule matches them.
+  # Sample: application/17/device/a84041000000b001/event/location {"time": "2024-03-01T10:15:00Z",
+  #   "location": {"latitude": 49.4, "longitude": 8.6}}
+  - topic: 'application/+/device/{eui}/event/location'
+    entity: 'lora/{eui}'
+    location: {lon: /location/longitude, lat: /location/latitude}
+    time: /time
+  # Check that the rules for up, status and location come first, as this rule matches them.
   # Sample: application/17/device/a84041000000b001/event/txack
   - {topic: 'application/+/device/+/event/+'}
   # Sample: application/17/device/a84041000000b001/command/down
   - {topic: 'application/+/device/+/command/+'}
 
   ## Teltonika, Codec JSON
-  # Set the tracker's data topic to teltonika/%imei%/data.
+  # Set the tracker's data topic to teltonika/%imei%/data. Without satellites, a tracker repeats its last fix.
+  # The field 'io' has all elements by their AVL ids.
   # Sample: teltonika/350000000000101/data {"state": {"reported": {"ts": 1709288100000, "latlng": "49.400000,8.600000",
-  #   "alt": 110, "ang": 90, "sat": 11, "sp": 41, "239": 1}}}
+  #   "alt": 110, "ang": 90, "sat": 11, "sp": 41, "evt": 0, "239": 1}}}
   - topic: 'teltonika/{imei}/data'
     to: 'readings/van/{imei}'
     entity: 'van/{imei}'
     locates-client: true
     location:
+      when: '!has(payload.state.reported.sat) || payload.state.reported.sat > 0'
       lon: payload.state.reported.latlng.split(',')[1]
       lat: payload.state.reported.latlng.split(',')[0]
     time: /state/reported/ts
@@ -61,12 +87,21 @@ publish:
       altitude: /state/reported/alt
       satellites: /state/reported/sat
       ignition: /state/reported/239
+      event: /state/reported/evt
+      io: /state/reported
 
   ## Traccar, forwarded positions
-  # Set Traccar's forward.topic to traccar.
+  # Set Traccar's forward.topic to traccar. Traccar adds the last fix to an alarm or a heartbeat that has none. So
+  # 'item' says whether the fix is old. The message then has the device's time, while the fix keeps its own.
   # Sample: traccar {"device": {"uniqueId": "401"}, "position": {"fixTime": "2024-03-01T10:15:00.000+00:00",
+  #   "deviceTime": "2024-03-01T10:15:02.000+00:00", "serverTime": "2024-03-01T10:15:03.000+00:00",
   #   "valid": true, "latitude": 49.4, "longitude": 8.6, "accuracy": 0, "speed": 22, "course": 90, "attributes": {}}}
   - topic: traccar
+    each: >-
+      [has(payload.position.deviceTime) && has(payload.position.serverTime)
+      && timestamp(payload.position.fixTime.replace('+0000', 'Z')) + duration('30s') < timestamp(
+      (payload.position.deviceTime < payload.position.serverTime ? payload.position.deviceTime
+      : payload.position.serverTime).replace('+0000', 'Z'))]
     to: 'readings/vehicle/{/device/uniqueId}'
     entity: 'vehicle/{/device/uniqueId}'
     location:
@@ -74,8 +109,13 @@ publish:
       lon: /position/longitude
       lat: /position/latitude
       accuracy: /position/accuracy
-    time: /position/fixTime
-    fields: {knots: /position/speed, heading: /position/course, attributes: /position/attributes}
+      time: /position/fixTime
+    time: 'item ? payload.position.deviceTime : payload.position.fixTime'
+    fields:
+      knots: 'item ? null : payload.position.speed'
+      heading: 'item ? null : payload.position.course'
+      attributes: /position/attributes
+      deviceTime: /position/deviceTime
 
   ## flespi
   # Sample: flespi/message/gw/devices/500001 {"ident": "501", "timestamp": 1709288100, "position.latitude": 49.4,
@@ -88,7 +128,7 @@ publish:
       lon: /position.longitude
       lat: /position.latitude
     time: /timestamp
-    fields: {speed: /position.speed, heading: /position.direction}
+    fields: {speed: /position.speed, heading: /position.direction, parameters: payload}
 
   ## flespi, lists of messages
   # Sample: messages/501 [{"ident": "501", "timestamp": 1709288100, "position.latitude": 49.4,
@@ -102,12 +142,13 @@ publish:
       lon: item['position.longitude']
       lat: item['position.latitude']
     time: item.timestamp
-    fields: {speed: "item['position.speed']", heading: "item['position.direction']"}
+    fields: {speed: "item['position.speed']", heading: "item['position.direction']", parameters: item}
 
   ## OwnTracks
+  # The rule cannot read encrypted payloads.
   # Check "entity": if a user has several devices, write phone/{user}/{device}.
   # Sample: owntracks/ann/pixel {"_type": "location", "lat": 49.4, "lon": 8.6, "acc": 12, "tst": 1709288100,
-  #   "batt": 80, "vel": 4}
+  #   "batt": 80, "vel": 4, "cog": 90, "alt": 110}
   - topic: 'owntracks/{user}/{device}'
     each: "payload['_type'] == 'location' ? [payload] : []"
     to: 'readings/phone/{user}/{device}'
@@ -115,7 +156,7 @@ publish:
     locates-client: true
     location: {lon: /lon, lat: /lat, accuracy: /acc}
     time: /tst
-    fields: {battery: /batt, speed: /vel}
+    fields: {battery: 'payload.batt >= 0 ? payload.batt : null', speed: /vel, heading: /cog, altitude: /alt}
   # The longer topic names have commands, and the positions of places.
   # Sample: owntracks/ann/pixel/waypoint
   - {topic: 'owntracks/+/+/+'}
@@ -204,13 +245,17 @@ publish:
 
   ## Digitraffic, AIS
   # In AIS, the speed 102.3 and the course 360 mean that the value is unknown.
-  # Sample: vessels-v2/230999001/location {"time": 1709288100, "sog": 10.2, "cog": 90, "lon": 8.6, "lat": 49.4}
+  # Sample: vessels-v2/230999001/location {"time": 1709288100, "sog": 10.2, "cog": 90, "navStat": 0, "lon": 8.6,
+  #   "lat": 49.4}
   - topic: 'vessels-v2/{mmsi}/location'
     to: 'readings/ship/{mmsi}'
     entity: 'ship/{mmsi}'
     location: {lon: /lon, lat: /lat}
     time: /time
-    fields: {knots: 'payload.sog < 102.3 ? payload.sog : null', heading: 'payload.cog < 360 ? payload.cog : null'}
+    fields:
+      knots: 'payload.sog < 102.3 ? payload.sog : null'
+      heading: 'payload.cog < 360 ? payload.cog : null'
+      status: /navStat
   # Sample: vessels-v2/230999001/metadata {"name": "AURORA"}
   - {topic: 'vessels-v2/{mmsi}/metadata', entity: 'ship/{mmsi}'}
   # Sample: vessels-v2/status
@@ -231,51 +276,55 @@ publish:
     time: >-
       '20' + item[8].substring(4) + '-' + item[8].substring(2, 4) + '-' + item[8].substring(0, 2)
       + 'T' + item[0].substring(0, 2) + ':' + item[0].substring(2, 4) + ':' + item[0].substring(4) + 'Z'
-    fields: {knots: 'double(item[6])', heading: 'double(item[7])'}
+    fields:
+      knots: "item[1] == 'A' ? dyn(double(item[6])) : null"
+      heading: "item[1] == 'A' ? dyn(double(item[7])) : null"
 
   ## Meshtastic, JSON
-  # Chat is left out, and so are waypoints, which have the key 'expire' and the position of another place.
-  # Sample: msh/EU_868/2/json/LongFast/!0badc0de {"from": 3000000101, "type": "position", "timestamp": 1709288103,
-  #   "payload": {"latitude_i": 494000000, "longitude_i": 86000000, "time": 1709288100}}
-  - topic: 'msh/{region...}/2/json/+/+'
+  # Chat is left out, and so are waypoints, which have the key 'expire' and the position of another place. Each gateway
+  # sends its own copy of a packet, with its own 'timestamp'. A channel can blur positions to 10 to 19 bits.
+  # Sample: msh/EU_868/2/json/LongFast/!0badc0de {"from": 3000000101, "id": 77, "type": "position",
+  #   "timestamp": 1709288103, "payload": {"latitude_i": 494000000, "longitude_i": 86000000, "time": 1709288100}}
+  - topic: '{root...}/2/json/+/+'
     each: "payload.type in ['position', 'telemetry'] && !has(payload.payload.expire) ? [payload.payload] : []"
     to: 'readings/node/{/from}/{/type}'
     entity: 'node/{/from}'
-    location: {lon: item.longitude_i / 1e7, lat: item.latitude_i / 1e7}
-    time: 'has(item.time) ? item.time : payload.timestamp'
+    location:
+      lon: item.longitude_i / 1e7
+      lat: item.latitude_i / 1e7
+      accuracy: >-
+        has(item.precision_bits) && item.precision_bits >= 10 && item.precision_bits < 20
+        ? 23345 / [1, 2, 4, 8, 16, 32, 64, 128, 256, 512][int(item.precision_bits) - 10] : 0
+    time: 'has(item.timestamp) ? item.timestamp : has(item.time) ? item.time : payload.timestamp'
+    message-id: /id
 
   ## SenML, JSON
-  # The first record with each unit counts, at the time of the pack's first record. A relative time counts as now.
-  # Sample: senml/box1 [{"bt": 1709288160, "t": -60, "u": "%RH", "v": 41}, {"u": "Cel", "v": 20.5},
-  #   {"u": "lon", "v": 8.6}, {"u": "lat", "v": 49.4}]
+  # Each sensor and time of a pack gives one publication. A time below 2^28 is relative to the arrival.
+  # Check "entity": if a pack can be about several devices, write box/{box}/{item.senml.name}.
+  # Sample: senml/box1 [{"bt": 1709288160, "t": -60, "u": "%RH", "v": 41}, {"t": -60, "u": "lon", "v": 8.6},
+  #   {"t": -60, "u": "lat", "v": 49.4}]
   - topic: 'senml/{box}'
-    each: '[(has(payload[0].bt) ? payload[0].bt : 0.0) + (has(payload[0].t) ? payload[0].t : 0.0)]'
-    to: 'readings/box/{box}'
+    format: senml
+    each: payload
+    to: "readings/box/{box}/{item.senml.name == '' ? 'values' : item.senml.name}"
     entity: 'box/{box}'
-    location: {lon: "lookup(payload, 'u', 'lon').v", lat: "lookup(payload, 'u', 'lat').v"}
-    time: 'item >= 268435456 ? item : null'
-    fields:
-      humidity: lookup(payload, 'u', '%RH').v
-      temperature: lookup(payload, 'u', 'Cel').v
-      records: payload
+    location: {lon: item.lon, lat: item.lat}
+    time: 'item.senml.time < 268435456 ? arrival + item.senml.time : item.senml.time'
 
   ## SenML, CBOR
-  # The labels are numbers here: -3 is the base time, 6 the time, 1 the unit and 2 the value.
+  # Check "entity": if a pack can be about several devices, write box/{box}/{item.senml.name}.
   # Sample in Base64: senml-cbor/box1 hKMiGmXhqqQBYyVSSAIYKaIBY0NlbAIUogFjbG9uAvtAITMzMzMzM6IBY2xhdAL7QEizMzMzMzM=
   - topic: 'senml-cbor/{box}'
-    format: cbor
-    each: "[('-3' in payload[0] ? payload[0]['-3'] : 0.0) + ('6' in payload[0] ? payload[0]['6'] : 0.0)]"
-    to: 'readings/box/{box}'
+    format: senml
+    each: payload
+    to: "readings/box/{box}/{item.senml.name == '' ? 'values' : item.senml.name}"
     entity: 'box/{box}'
-    location: {lon: "lookup(payload, '1', 'lon')['2']", lat: "lookup(payload, '1', 'lat')['2']"}
-    time: 'item >= 268435456 ? item : null'
-    fields:
-      humidity: lookup(payload, '1', '%RH')['2']
-      temperature: lookup(payload, '1', 'Cel')['2']
-      records: payload
+    location: {lon: item.lon, lat: item.lat}
+    time: 'item.senml.time < 268435456 ? arrival + item.senml.time : item.senml.time'
 
   ## Zigbee2MQTT
   # A friendly name may contain '/', so the exceptions come first. The time needs the setting advanced.last_seen.
+  # Keep the setting advanced.output at json, or else each attribute becomes an entity.
   # Sample: zigbee2mqtt/bridge/state
   - {topic: 'zigbee2mqtt/bridge/#'}
   # Sample: zigbee2mqtt/hall/lamp/set
@@ -290,7 +339,9 @@ publish:
   - {topic: 'zigbee2mqtt/{name}', entity: 'zigbee/{name}', time: /last_seen}
   # Sample: zigbee2mqtt/hall/lamp/availability {"state": "online"}
   - {topic: 'zigbee2mqtt/{name...}/availability', entity: 'zigbee/{name}'}
-  # Check that the rules for zigbee2mqtt/bridge/#, /set, /get and /availability come first, as this rule matches them.
+  # Sample: zigbee2mqtt/hall/button/action single
+  - {topic: 'zigbee2mqtt/{name...}/action', entity: 'zigbee/{name}'}
+  # Check that the rules for bridge/#, /set, /get, /availability and /action come first, as this rule matches them.
   # Sample: zigbee2mqtt/hall/lamp {"state": "ON", "last_seen": 1709288100000}
   - {topic: 'zigbee2mqtt/{name...}', entity: 'zigbee/{name}', time: /last_seen}
 
@@ -314,33 +365,47 @@ publish:
   - {topic: 'tasmota/discovery/#'}
 
   ## Sensor.Community
-  # The firmware posts this JSON over HTTP, so a gateway must publish it.
+  # The firmware posts this JSON over HTTP. The field 'values' also has the sensors that the rule does not name.
   # Sample: airrohr/9900081 {"esp8266id": "9900081", "sensordatavalues": [{"value_type": "SDS_P1", "value": "41.00"},
-  #   {"value_type": "SDS_P2", "value": "7.10"}]}
+  #   {"value_type": "SDS_P2", "value": "7.10"}, {"value_type": "temperature", "value": "20.50"},
+  #   {"value_type": "humidity", "value": "61.00"}, {"value_type": "BMP_pressure", "value": "101300"}]}
   - topic: 'airrohr/+'
     to: 'readings/air/{/esp8266id}'
     entity: 'air/{/esp8266id}'
     fields:
-      pm10: double(lookup(payload.sensordatavalues, 'value_type', 'SDS_P1').value)
-      pm25: double(lookup(payload.sensordatavalues, 'value_type', 'SDS_P2').value)
+      pm10: double(lookup(payload.sensordatavalues, 'value_type', ['SDS_P1', 'PMS_P1', 'SPS30_P1']).value)
+      pm25: double(lookup(payload.sensordatavalues, 'value_type', ['SDS_P2', 'PMS_P2', 'SPS30_P2']).value)
+      temperature: >-
+        double(lookup(payload.sensordatavalues, 'value_type',
+        ['temperature', 'BME280_temperature', 'BMP280_temperature', 'BMP_temperature']).value)
+      humidity: double(lookup(payload.sensordatavalues, 'value_type', ['humidity', 'BME280_humidity']).value)
+      pascals: >-
+        double(lookup(payload.sensordatavalues, 'value_type',
+        ['BME280_pressure', 'BMP280_pressure', 'BMP_pressure']).value)
+      values: /sensordatavalues
 
   ## TeslaMate
   # Sample: teslamate/cars/1/location {"latitude": 49.4, "longitude": 8.6}
   - {topic: 'teslamate/cars/{car}/location', entity: 'tesla/{car}', location: {lon: /longitude, lat: /latitude}}
-  # A parked car has an empty speed.
   # Sample: teslamate/cars/1/speed 41
   - topic: 'teslamate/cars/{car}/speed'
     to: 'readings/tesla/{car}/speed'
     entity: 'tesla/{car}'
     fields: {speed: "text == '' ? 0.0 : double(text)"}
+  # A parked car sends no speed, or only clears the retained one, so its state must set the speed to 0.
+  # Sample: teslamate/cars/1/state online
+  - topic: 'teslamate/cars/{car}/state'
+    each: "text == 'driving' ? [{'state': text}] : [{'state': text, 'speed': 0}]"
+    to: 'readings/tesla/{car}/speed'
+    entity: 'tesla/{car}'
   # Sample: teslamate/cars/1/battery_level 80
   - topic: 'teslamate/cars/{car}/battery_level'
     to: 'readings/tesla/{car}/battery'
     entity: 'tesla/{car}'
     fields: {battery: double(text)}
-  # Check that the rules for location, speed and battery_level come first, as this rule matches them.
-  # Sample: teslamate/cars/1/latitude 49.4
-  - {topic: 'teslamate/cars/#'}
+  # Check that the rules for location, speed, state and battery_level come first, as this rule matches them.
+  # Sample: teslamate/cars/1/odometer 4100
+  - {topic: 'teslamate/cars/{car}/#', entity: 'tesla/{car}'}
 
   ## A position in a string
   # Inaccurate fixes are no locations.
@@ -387,3 +452,5 @@ publish:
   - {topic: '{node}/binary_sensor/+/state', entity: 'sensor/{node}'}
   # Sample: porch/switch/light/state ON
   - {topic: '{node}/switch/+/state', entity: 'sensor/{node}'}
+  # Sample: porch/number/offset/state 0.5
+  - {topic: '{node}/number/+/state', entity: 'sensor/{node}'}

@@ -57,7 +57,7 @@ class DevicesCommandTest {
 
         CommandResult result = tryWith(READY, "senml-cbor/7", "--payload-file", file.toString());
 
-        assertThat(result.code()).as("the pack has no time").isEqualTo(1);
+        assertThat(result.code()).as("the pack has no position").isEqualTo(1);
         assertThat(result.out()).contains("\"temperature\":20");
         assertThat(tryWith(READY, "t", "{}", "--payload-file", file.toString()).code())
                 .isEqualTo(2);

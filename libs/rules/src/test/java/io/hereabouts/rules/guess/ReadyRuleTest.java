@@ -88,14 +88,26 @@ class ReadyRuleTest {
             textBlock =
                     """
                     nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {}
-                    nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':0}
+                    nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {}
                     nmea/a | $GPGSV,3,1,11                                   |
                     owntracks/a/b | {'_type':'lwt','tst':1}                  |
-                    senml/a | [{'t':-5,'n':'x','v':1}]                       | null null {'records':[{'t':-5,'n':'x','v':1}]}
+                    senml/a | [{'t':-5,'n':'x','v':1}]                       | null 2024-03-01T10:14:55Z {'senml':{'name':'','time':-5},'x':1}
                     vessels-v2/1/location | {'sog':102.3,'cog':360,'lon':181,'lat':91} | null null {}
                     traccar | {'device':{'uniqueId':1},'position':{'valid':false,'latitude':1,'longitude':2}} | null null {}
-                    messages/a | [{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}] | null null {}
-                    v3/a/devices/b/up | {'uplink_message':{'frm_payload':'AQ=='}}      | null null {}
+                    messages/a | [{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}] | null null {'parameters':{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}}
+                    traccar | {'device':{'uniqueId':1},'position':{'fixTime':'2024-03-01T10:00:00.000+0000','deviceTime':'2024-03-01T12:00:00.000+0000','serverTime':'2024-03-01T10:00:01.000+0000'}} | null 2024-03-01T10:00:00Z {'deviceTime':'2024-03-01T12:00:00.000+0000'}
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'frm_payload':'AQ==','decoded_payload':{}}} | null null {'frm_payload':'AQ==','f_port':0}
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'join_accept':{}} |
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'decoded_payload':{'gps_1':{'latitude':1,'longitude':2}}}} | POINT (2 1) null {'gps_1':{'latitude':1,'longitude':2}}
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'locations':{'frm-payload':{},'user':{'latitude':1,'longitude':2}}}} | null null {}
+                    application/a/device/b/event/up | {'data':'AQ==','fPort':3,'object':null} | null null {'data':'AQ==','fPort':3}
+                    application/a/device/b/event/up | {'object':{'Latitude':1,'Longitude':2}} | POINT (2 1) null {'Latitude':1,'Longitude':2}
+                    teltonika/1/data | {'state':{'reported':{'latlng':'1,2','sat':0,'66':9}}} | null null {'satellites':0,'io':{'latlng':'1,2','sat':0,'66':9}}
+                    owntracks/a/b | {'_type':'location','batt':-1,'lat':1,'lon':2} | POINT (2 1) null {}
+                    airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'PMS_P1','value':'7.5'}]} | null null {'pm10':7.5,'values':[{'value_type':'PMS_P1','value':'7.5'}]}
+                    teslamate/cars/1/state | driving                                   | null null {'state':'driving'}
+                    teslamate/cars/1/state | asleep                                    | null null {'state':'asleep','speed':0}
+                    msh/2/json/a/b | {'from':1,'type':'position','timestamp':1709288109,'payload':{'time':1709288105,'timestamp':1709288100}} | null 2024-03-01T10:15:00Z {'time':1709288105,'timestamp':1709288100}
                     teslamate/cars/1/speed | ``                                        | null null {'speed':0}
                     msh/US/TX/2/json/a/b | {'from':1,'type':'telemetry','timestamp':1709288100,'payload':{'v':4}} | null 2024-03-01T10:15:00Z {'v':4}
                     msh/US/2/json/a/b | {'from':1,'type':'position','payload':{'expire':0,'latitude_i':1,'longitude_i':2}} |
@@ -113,6 +125,17 @@ class ReadyRuleTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"13, 2918", "19, 45", "32, 0"})
+    void shouldGiveABlurredPositionOfMeshtasticItsAccuracy(int bits, float meters) {
+        String packet = "{'from':1,'type':'position','payload':{'latitude_i':1,'longitude_i':2,'precision_bits':%d}}";
+        DeviceMessage message = DeviceMessage.of(message("msh/US/2/json/a/b", packet.formatted(bits)));
+
+        assertThat(Objects.requireNonNull(rules.match(message)).derive().publications())
+                .map(one -> Objects.requireNonNull(one.metadata().location()).accuracy())
+                .containsExactly(meters);
+    }
+
+    @ParameterizedTest
     @CsvSource({"teltonika/1/data", "traccar", "messages/1", "/gtfsrt/vp/1", "nmea/1", "senml-cbor/1", "gps/1"})
     void shouldGuessIfTheReadyRuleDoesNotReadTheMessage(String topic) {
         RuleGuess guess = offer(message(topic, "{'lat':49.4,'lon':8.6,'acc':500}"));
@@ -125,7 +148,7 @@ class ReadyRuleTest {
     void shouldOfferARuleOnAnotherTopicIfThePayloadNamesTheDevice() {
         RuleGuess guess = offer(message("positions", sampleOn("traccar").payload()));
 
-        assertThat(guess.rule()).containsEntry("topic", "positions").containsEntry("time", "/position/fixTime");
+        assertThat(guess.rule()).containsEntry("topic", "positions").containsKey("time");
         assertThat(Objects.requireNonNull(guess.samples().get(0).preview().derived())
                         .publications())
                 .extracting(DerivedReport.Publication::entity)

@@ -40,11 +40,11 @@ class RuleGuessTest {
             """
             {'end_device_ids':{'device_id':'bike-3','application_ids':{'application_id':'bikes'}},
              'correlation_ids':['as:up:01'],'received_at':'2024-03-01T10:14:59.123456789Z',
-             'uplink_message':{'f_port':1,'f_cnt':7,'decoded_payload':{'latitude':49.4,'longitude':8.6,'hdop':1.2},
+             'uplink':{'f_port':1,'f_cnt':7,'decoded_payload':{'latitude':49.4,'longitude':8.6,'hdop':1.2},
               'rx_metadata':[{'gateway_ids':{'gateway_id':'roof'},'location':{'latitude':50.0,'longitude':9.0}}],
               'settings':{'frequency':'868300000','timestamp':1463457000}}}""";
-    private static final String OF_THINGS_STACK = "location: {lon: /uplink_message/decoded_payload/longitude,"
-            + " lat: /uplink_message/decoded_payload/latitude}, time: /received_at}";
+    private static final String OF_THINGS_STACK = "location: {lon: /uplink/decoded_payload/longitude,"
+            + " lat: /uplink/decoded_payload/latitude}, time: /received_at}";
 
     static Stream<Arguments> devices() {
         return Stream.of(
