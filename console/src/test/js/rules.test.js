@@ -14,6 +14,7 @@ import {
     rulesOf,
     stageOf,
     webhooksOf,
+    withTimeOutside,
 } from '#page/rules/ruleset.js';
 import { splitGuards, withGuards } from '#page/rules/guards.js';
 import { sentence } from '#page/rules/sentences.js';
@@ -25,6 +26,19 @@ const sites = (...stages) => ({ geofences: { stages } });
 
 /** Returns the rule that a form saves after the user has typed into some of its fields. */
 const edited = (fields, keys, typed) => keysFrom(fields, { ...valuesIn(fields, keys), ...typed }, keys);
+
+describe('the time inside a location', () => {
+    const location = { lon: '/x', lat: '/y' };
+
+    it('becomes the time of a rule that has none', () => {
+        assert.deepEqual(withTimeOutside({ location: { ...location, time: '/fix' } }), { location, time: '/fix' });
+    });
+
+    it('does not replace the time of the message', () => {
+        const rule = { location: { ...location, time: '/fix' }, time: '/sent' };
+        assert.deepEqual(withTimeOutside(rule), rule);
+    });
+});
 
 describe('aggregates', () => {
     const { fields } = FORMS.aggregate;
