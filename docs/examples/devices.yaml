@@ -13,7 +13,7 @@ publish:
   - topic: 'v3/+/devices/+/up'
     each: >-
       !has(payload.uplink_message) ? []
-      : has(payload.uplink_message.decoded_payload) && payload.uplink_message.decoded_payload != {}
+      : has(payload.uplink_message.decoded_payload) && !(payload.uplink_message.decoded_payload in [{}, null])
       ? [payload.uplink_message.decoded_payload]
       : !has(payload.uplink_message.frm_payload) ? [{}]
       : [{'frm_payload': payload.uplink_message.frm_payload,
@@ -187,10 +187,12 @@ publish:
   - topic: '/gtfsrt/vp/#'
     format: gtfs-realtime
     each: /entity
+    when: has(item.vehicle)
     to: 'readings/bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
     entity: 'bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
     location: {lon: item.vehicle.position.longitude, lat: item.vehicle.position.latitude}
-    time: 'has(item.vehicle.timestamp) ? item.vehicle.timestamp : payload.header.timestamp'
+    time: >-
+      has(item.vehicle.timestamp) && item.vehicle.timestamp > 0 ? item.vehicle.timestamp : payload.header.timestamp
     fields:
       speed: item.vehicle.position.speed
       heading: item.vehicle.position.bearing
@@ -219,7 +221,7 @@ publish:
     to: 'readings/bike/{item.bike_id}'
     entity: 'bike/{item.bike_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: 'has(item.last_reported) ? item.last_reported : payload.last_updated'
+    time: 'has(item.last_reported) && item.last_reported != null ? item.last_reported : payload.last_updated'
     fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
   # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
   # Sample: gbfs/town/vehicle_status {"last_updated": "2024-03-01T11:15:00+01:00", "data": {"vehicles": [{"vehicle_id":
@@ -229,7 +231,7 @@ publish:
     to: 'readings/bike/{item.vehicle_id}'
     entity: 'bike/{item.vehicle_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: 'has(item.last_reported) ? item.last_reported : payload.last_updated'
+    time: 'has(item.last_reported) && item.last_reported != null ? item.last_reported : payload.last_updated'
     fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
 
   ## GeoJSON features
@@ -238,8 +240,8 @@ publish:
   #   "geometry": {"type": "Point", "coordinates": [8.6, 49.4]}, "properties": {"lanes": 1}}]}
   - topic: 'geojson/+'
     each: /features
-    to: 'readings/feature/{has(item.id) ? item.id : item.properties.id}'
-    entity: 'feature/{has(item.id) ? item.id : item.properties.id}'
+    to: 'readings/feature/{has(item.id) && item.id != null ? item.id : item.properties.id}'
+    entity: 'feature/{has(item.id) && item.id != null ? item.id : item.properties.id}'
     location: {geometry: item.geometry}
     fields: item.properties
 

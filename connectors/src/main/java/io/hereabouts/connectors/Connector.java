@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * A running sink or source. A sink writes the messages of a subscription to a user's Kafka topic, and a source turns
  * the records of a user's Kafka topic, the messages of another MQTT broker, or the items of an HTTP feed into
- * publications. Both retry during outages and transfer each message at least once. Thread-safe.
+ * publications. Sinks and sources retry during outages and transfer each message at least once. Thread-safe.
  */
 public interface Connector extends HealthCheck, AutoCloseable {
 

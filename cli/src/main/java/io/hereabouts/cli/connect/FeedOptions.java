@@ -41,6 +41,10 @@ final class FeedOptions {
      */
     FeedSourceConfig config(String url, @Nullable String id, @Nullable RowMapping mapping, PrintWriter out)
             throws InputException {
+        if (id == null && url.contains("${")) {
+            throw new InputException(
+                    "name the source with --id, because a URL with a variable does not identify its feed");
+        }
         List<String> headers = headers();
         HttpResource feed = InputException.checked("", () -> HttpResource.of(url, headers, System::getenv));
         Duration interval = InputException.checked("--every: ", () -> DurationConverter.parse(every));
@@ -61,7 +65,6 @@ final class FeedOptions {
         }
     }
 
-    /** Hashes the URL as it is written, so that the id stays the same if a key in a variable changes. */
     private static String idOf(String url) {
         byte[] hash = Sha256.newDigest().digest(url.getBytes(StandardCharsets.UTF_8));
         return "feed-" + HexFormat.of().formatHex(hash, 0, ID_BYTES);

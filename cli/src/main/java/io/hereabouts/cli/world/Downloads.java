@@ -135,7 +135,7 @@ final class Downloads {
     }
 
     /**
-     * Reads the downloaded ones among the files to their ends, so that a file that the server has cut short fails
+     * Reads each downloaded file to its end, so that a file that the server has cut short fails
      * before anything is imported. GDAL has checked its files already. Returns the argument.
      */
     List<WorldFile> checked(List<WorldFile> all) throws IOException {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * counts. Immutable.
  *
  * @param bad the number of items that the mapping has refused
- * @param badEntities the entities of these items, as far as they are known
- * @param firstProblem why the first of these items was refused; null if there is none
+ * @param badEntities the entities of the refused items, as far as they are known
+ * @param firstProblem why the first item was refused; null if there is none
  */
 public record FeedListing(
         Map<RetainedKey, FeedItem> items, int bad, Set<String> badEntities, @Nullable String firstProblem) {
@@ -48,7 +48,8 @@ public record FeedListing(
      * or position is invalid.
      *
      * @param now resolves ambiguous local times, in milliseconds since 1970
-     * @throws UnusableException if the answer cannot be decoded, lacks the list, exceeds a limit, or has only bad items
+     * @throws UnusableException if the answer cannot be decoded, lacks the list, exceeds a limit, or has no item
+     *     with any of the values that the mapping reads
      */
     public static FeedListing of(RowMapping mapping, byte[] answer, long now) throws UnusableException {
         Derivation derivation = mapping.shared().derive(new DeviceMessage("", ByteBuffer.wrap(answer), "", "", now));
@@ -76,7 +77,21 @@ public record FeedListing(
         if (items.isEmpty() && first != null) {
             throw new UnusableException("all " + problems.size() + " items are bad; " + first, /* hasList= */ true);
         }
+        if (!items.isEmpty() && derivation.publications().stream().allMatch(FeedListing::isBlank)) {
+            throw new UnusableException(
+                    "no item has a position or a field that the mapping reads", /* hasList= */ true);
+        }
         return new FeedListing(items, problems.size(), badEntities, first);
+    }
+
+    /** Returns whether the mapping has looked for a position or for fields in an item, and has found nothing. */
+    private static boolean isBlank(Derived derived) {
+        Metadata read = derived.metadata();
+        ByteBuffer json = derived.payload();
+        boolean hasFields = json.remaining() > "{}".length() && json.get(json.position()) == '{';
+        boolean hasLooked = read.missing().containsKey("location")
+                || !derived.missingFields().isEmpty();
+        return hasLooked && !hasFields && read.location() == null;
     }
 
     private static @Nullable Problem problemOf(Derived derived) {

@@ -69,7 +69,7 @@ public final class Logins {
 
     /**
      * Authenticates a request by its login cookie, or else by its {@code Authorization} header. Below
-     * {@link Routes#DEVICES}, the {@link #CREDENTIALS_PARAMETER} can replace that header.
+     * {@link Routes#PUBLISH_PATH_PREFIX}, the {@link #CREDENTIALS_PARAMETER} can replace that header.
      *
      * @throws HttpStatusException in the same cases as {@link HttpAuthenticator#authenticate}
      */
@@ -104,7 +104,7 @@ public final class Logins {
 
     private static @Nullable String sentAuthorization(Context http) {
         String header = http.header("Authorization");
-        if (header != null || !http.path().startsWith(Routes.DEVICES)) {
+        if (header != null || !http.path().startsWith(Routes.PUBLISH_PATH_PREFIX)) {
             return header;
         }
         List<String> values = QueryParameters.split(http.queryString()).get(CREDENTIALS_PARAMETER);

@@ -29,7 +29,7 @@ public final class Routes {
     public static final String ANY_PATH = "/*";
 
     /** The beginning of the paths to which devices post their own payloads. The rest of such a path is a topic name. */
-    public static final String DEVICES = "/api/publish/";
+    public static final String PUBLISH_PATH_PREFIX = "/api/publish/";
 
     static final String INTERNAL_ERROR = "internal error, see the console's log";
 
@@ -166,7 +166,7 @@ public final class Routes {
         if (status == 401) {
             // A challenge for Basic makes a GIS tool or a device send its password. The page's own API must not send
             // the challenge, because the browser would open a dialog.
-            boolean isForPage = http.path().startsWith("/api") && !http.path().startsWith(DEVICES);
+            boolean isForPage = http.path().startsWith("/api") && !http.path().startsWith(PUBLISH_PATH_PREFIX);
             String basic = isForPage ? "" : "Basic realm=\"hereabouts\", charset=\"UTF-8\", ";
             http.header("WWW-Authenticate", basic + "Bearer realm=\"hereabouts\"");
         }

@@ -45,7 +45,7 @@ final class EdgeConnection implements AutoCloseable {
 
     private static final int TIMEOUT_SECONDS = 40;
 
-    /** The edge holds back the messages of a user above its rate limit. After this wait, no more are added to them. */
+    /** If the oldest unacknowledged message has waited longer, as above a rate limit, further requests get 429. */
     private static final Duration MAX_BACKLOG = Duration.ofSeconds(10);
 
     private final URI edge;

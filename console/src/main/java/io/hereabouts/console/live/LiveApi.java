@@ -73,7 +73,7 @@ public final class LiveApi implements AutoCloseable {
     public void addTo(Routes routes) {
         routes.addSelfAuthorizing(HandlerType.POST, "/api/live", this::stream);
         routes.addPublishing("/api/publish", this::publish);
-        routes.addPublishing(Routes.DEVICES + "<topic>", this::publishPayload);
+        routes.addPublishing(Routes.PUBLISH_PATH_PREFIX + "<topic>", this::publishPayload);
     }
 
     /** Returns the number of MQTT connections to edges. */
@@ -150,7 +150,8 @@ public final class LiveApi implements AutoCloseable {
     private List<Object> publishPayload(Request request) throws InterruptedException {
         Context http = request.http();
         // Javalin's path parameter would lack a slash at the end, which is significant in a topic name.
-        String encoded = http.path().substring(Routes.DEVICES.length()).replace("+", "%2B");
+        String encoded =
+                http.path().substring(Routes.PUBLISH_PATH_PREFIX.length()).replace("+", "%2B");
         publishers.publish(
                 request.authorization(),
                 Mqtt5Publish.builder()

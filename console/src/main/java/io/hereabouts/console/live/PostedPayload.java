@@ -17,10 +17,10 @@ final class PostedPayload {
     private static final int MAX_FORM_BYTES = 64 << 10;
 
     /**
-     * Matches UTF-8 text that begins with a name and {@code =}. The content type alone does not identify a form,
-     * because curl and many devices send that type with JSON and with binary data too.
+     * Matches UTF-8 text that begins with a name and {@code =}, unless that is the padding of Base64. The content type
+     * alone does not identify a form, because curl and many devices send that type with JSON and with binary data too.
      */
-    private static final Pattern FORM = Pattern.compile("[\\w%][\\w%.+\\[\\]-]*+=[^\\p{Cntrl}\\uFFFD]*+");
+    private static final Pattern FORM = Pattern.compile("[\\w%][\\w%.+\\[\\]-]*+=(?!=?$)[^\\p{Cntrl}\\uFFFD]*+\\R?");
 
     private PostedPayload() {}
 
@@ -45,7 +45,7 @@ final class PostedPayload {
         if (body.length > MAX_FORM_BYTES) {
             throw new HttpStatusException(413, "body: is a form of more than " + MAX_FORM_BYTES + " bytes");
         }
-        return toJson(text);
+        return toJson(text.stripTrailing());
     }
 
     private static byte[] toJson(@Nullable String form) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections through which HTTP requests publish: one for each user name and password. A connection is closed
- * when it is idle, or to make room for another, but never while a request uses it. The edge closes a connection whose
+ * when it is idle, or to stay within the limit, but never while a request uses it. The edge closes a connection whose
  * credentials are revoked, as for any client. Thread-safe.
  */
 final class SharedConnections implements AutoCloseable {

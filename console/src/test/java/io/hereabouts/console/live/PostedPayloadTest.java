@@ -28,12 +28,25 @@ class PostedPayloadTest {
                     """)
     void shouldConvertAFormOrAQueryWithoutItsCredentials(String fields, String json) {
         assertThat(PostedPayload.of(fields.getBytes(UTF_8), FORM, "ignored=1")).isEqualTo(json.getBytes(UTF_8));
+        assertThat(PostedPayload.of((fields + "\n").getBytes(UTF_8), FORM, null))
+                .isEqualTo(json.getBytes(UTF_8));
         assertThat(PostedPayload.of(new byte[0], null, fields)).isEqualTo(json.getBytes(UTF_8));
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"{\"_\":\"&id=1&\"}", " [\"a=b\"]", "\"a=b\"", "21.5", "ON", "a=\u0000", "a=\u00ff", "$A,b=1"})
+            strings = {
+                "{\"_\":\"&id=1&\"}",
+                " [\"a=b\"]",
+                "\"a=b\"",
+                "21.5",
+                "ON",
+                "aGVsbG8=",
+                "aA==",
+                "a=\u0000",
+                "a=\u00ff",
+                "$A,b=1"
+            })
     void shouldKeepABodyThatOnlyClaimsToBeAForm(String text) {
         byte[] body = text.getBytes(ISO_8859_1);
 

@@ -52,7 +52,7 @@ final class ClientIds {
     static boolean allow(List<Role> roles, Identity identity) {
         return patterns(roles, identity).stream().anyMatch(ids -> ids.matches(identity.client()))
                 || RANDOM.matcher(identity.client()).matches()
-                || ConsoleClientIds.contains(identity.client());
+                || ConsoleClientIds.matches(identity.client());
     }
 
     /** A role without the key does not lift the limit of another role, so adding a role cannot open all ids. */

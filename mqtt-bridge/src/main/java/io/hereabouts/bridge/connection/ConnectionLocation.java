@@ -92,7 +92,7 @@ final class ConnectionLocation {
         this.wantsEveryMove = wantsEveryMove;
         this.client = client;
         this.entities = entities;
-        this.isConsole = ConsoleClientIds.contains(client.id());
+        this.isConsole = ConsoleClientIds.matches(client.id());
         this.last = fixed.map(LastLocation::pinned).orElse(ofSession);
         if (reported != null) {
             last = LastLocation.after(last, reported, clock.millis());

@@ -93,7 +93,7 @@ final class PublicationReader {
     private final Publishing publishing;
     private final Devices devices;
     private final UnrecognizedMessages unrecognized;
-    private final FirstCopies firstCopies = new FirstCopies();
+    private final FirstCopyTimes firstCopies = new FirstCopyTimes();
 
     PublicationReader(
             EdgeConfig config,

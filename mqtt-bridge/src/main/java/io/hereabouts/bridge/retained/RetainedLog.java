@@ -73,10 +73,12 @@ final class RetainedLog {
             throw new UndecodableException("the record lacks its position in the Kafka topic of the publications");
         }
         Retained next = Retained.of(key, version, record);
-        if (next.isFromSource() && !table.hasRoomFor(next)) {
+        if (next.isFromSource() && table.exceedsLimitOfSources(next)) {
+            // The key gets no tombstone, because a rewrite would then delete the message in Kafka.
             onFull(key);
-            feed.cleared(key, version);
-            return table.clear(key, version);
+            feed.forgotten(key);
+            table.forget(key);
+            return Change.SAME;
         }
         Change change = table.put(next);
         if (change == Change.APPLIED) {
@@ -90,7 +92,7 @@ final class RetainedLog {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "Not retaining messages of replays and sources, such as {}, while edge.retained-bytes is used up;"
+                    "Not retaining messages of replays and sources, such as {}, while three quarters of edge.retained-bytes are used;"
                             + " raise that setting, and restart the edge",
                     key.topic());
         }

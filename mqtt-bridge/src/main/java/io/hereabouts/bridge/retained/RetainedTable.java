@@ -191,9 +191,12 @@ final class RetainedTable {
                 : Retained.bytes(key, weight);
     }
 
-    boolean hasRoomFor(Retained next) {
+    /** Returns whether a newer message would use the last quarter of the memory, which is reserved for clients. */
+    boolean exceedsLimitOfSources(Retained next) {
         long growth = growth(null, next.key(), next.weight());
-        return growth <= 0 || growth <= memory.available(null);
+        return growth > 0
+                && memory.used() + growth > memory.limit() / 4 * 3
+                && compare(next.key(), next.version()) == Change.APPLIED;
     }
 
     private void addTombstone(RetainedKey key, RetainedVersion version) {

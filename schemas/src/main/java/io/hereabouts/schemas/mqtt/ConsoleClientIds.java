@@ -18,7 +18,7 @@ public final class ConsoleClientIds {
         return PREFIX + UUID.randomUUID();
     }
 
-    public static boolean contains(String clientId) {
+    public static boolean matches(String clientId) {
         return ID.matcher(clientId).matches();
     }
 }

@@ -45,7 +45,7 @@ class DevicesCommandTest {
                         "entity    bike/b",
                         "location  POINT (1 2)",
                         "payload   {\"reserved\":true}",
-                        "missing   time: has(item.last_reported) ? item.last_reported : payload.last_updated failed",
+                        "missing   time: has(item.last_reported) &&",
                         "missing   field range: item.current_range_meters has no value")
                 .doesNotContain("(item 20)");
     }

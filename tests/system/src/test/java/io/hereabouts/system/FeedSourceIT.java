@@ -256,7 +256,7 @@ class FeedSourceIT {
                         + cluster.meters.get("hereabouts.edge.retained").gauge().value())
                 .isEqualTo(1_000));
         assertThat(cluster.meters.get("hereabouts.edge.retained.bytes").gauge().value())
-                .isBetween(90_000.0, 100_000.0);
+                .isBetween(70_000.0, 75_000.0);
     }
 
     @Test
@@ -359,7 +359,7 @@ class FeedSourceIT {
                         "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", cluster.kafka.bootstrapServers(),
                         "HEREABOUTS_TOPICS_PREFIX", cluster.topics.prefix(),
                         "HEREABOUTS_TOPICS_PARTITIONS", String.valueOf(cluster.topics.partitions())))
-                .arguments("source", server.url(), "--every=50ms", "--header-file", headers)
+                .arguments("source", server.url(), "--id=test", "--every=50ms", "--header-file", headers)
                 .quiet()
                 .start());
         sources.add(source);

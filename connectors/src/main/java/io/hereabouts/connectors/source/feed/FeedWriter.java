@@ -63,9 +63,13 @@ final class FeedWriter implements AutoCloseable {
     private final String keyPrefix;
     private final KafkaConnection kafka;
     private final String topic;
-    private final KafkaPublications opener;
+    private final KafkaPublications sinks;
     private final UserPropertyNames names;
     private final PublishedItems published = new PublishedItems();
+
+    /** The id of the source of each item that other sources have stored. The first listing is compared with them. */
+    private final Map<RetainedKey, String> ofOthers = new HashMap<>();
+
     private @Nullable Producer<byte[], byte[]> producer;
     private @Nullable PublicationSink sink;
 
@@ -74,18 +78,20 @@ final class FeedWriter implements AutoCloseable {
         this.keyPrefix = id + '\0';
         this.kafka = Settings.kafka(settings);
         this.topic = topics.feeds();
-        this.opener = new KafkaPublications(settings, topics);
+        this.sinks = new KafkaPublications(settings, topics);
         this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
         TopicReader.readAll(kafka, topic, this::restore);
     }
 
     private void restore(ConsumerRecord<byte[], byte[]> record) {
         String key = new String(record.key(), StandardCharsets.UTF_8);
+        int itemStart = key.indexOf('\0') + 1;
         try {
+            RetainedKey item = RetainedKey.parse(key.substring(itemStart).getBytes(StandardCharsets.UTF_8));
             if (key.startsWith(keyPrefix)) {
-                published.put(
-                        RetainedKey.parse(key.substring(keyPrefix.length()).getBytes(StandardCharsets.UTF_8)),
-                        record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
+                published.put(item, record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
+            } else {
+                ofOthers.compute(item, (same, id) -> record.value() == null ? null : key.substring(0, itemStart - 1));
             }
         } catch (UndecodableException | IOException e) {
             LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
@@ -104,6 +110,7 @@ final class FeedWriter implements AutoCloseable {
      */
     Changes apply(FeedListing listing, RowMapping mapping, long polledAt, long now)
             throws SinkFailedException, InterruptedException {
+        warnOfOtherSources(listing);
         Changes changes = published.changesTo(listing, now);
         Map<RetainedKey, @Nullable Entry> inDoubt = new HashMap<>();
         Map<RetainedKey, @Nullable Entry> done = new HashMap<>();
@@ -135,6 +142,20 @@ final class FeedWriter implements AutoCloseable {
         }
     }
 
+    private void warnOfOtherSources(FeedListing listing) {
+        if (!ofOthers.isEmpty()) {
+            listing.items().keySet().stream()
+                    .filter(ofOthers::containsKey)
+                    .findFirst()
+                    .ifPresent(item -> LOG.warn(
+                            "The source {} has published {} too. If that was this feed, continue with its --id. If it is another"
+                                    + " feed, the two overwrite each other, so give --mapping with another 'to' and 'entity'",
+                            ofOthers.get(item),
+                            item.entity()));
+            ofOthers.clear();
+        }
+    }
+
     private void store(Map<RetainedKey, @Nullable Entry> entries)
             throws IOException, ExecutionException, InterruptedException {
         if (producer == null) {
@@ -156,7 +177,7 @@ final class FeedWriter implements AutoCloseable {
     private void publish(Changes changes, RowMapping mapping, long polledAt, long now)
             throws SinkFailedException, InterruptedException {
         if (sink == null) {
-            sink = opener.open();
+            sink = sinks.open();
         }
         // Removals come first, so that the new ids of a feed fit into the tracker's limits.
         for (Map.Entry<RetainedKey, Entry> removed : changes.removed().entrySet()) {

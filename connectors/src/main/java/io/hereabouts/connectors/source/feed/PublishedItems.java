@@ -27,7 +27,7 @@ final class PublishedItems {
     /**
      * What is known about a published item. Its place is kept so that its removal reaches the same subscribers.
      *
-     * @param fingerprint that of the last publication; null while a write is under way, so that the item counts as
+     * @param fingerprint the fingerprint of the last publication; null while a write is under way, so that the item counts as
      *     changed after a failure
      */
     record Entry(
@@ -84,7 +84,7 @@ final class PublishedItems {
         Changes changes = new Changes(new ArrayList<>(), new ArrayList<>(), new HashMap<>(entries), new HashSet<>());
         Set<String> listed = new HashSet<>(listing.badEntities());
         for (FeedItem item : listing.items().values()) {
-            if (item.metadata().expires().orElse(Long.MAX_VALUE) > now) {
+            if (!hasEnded(item, now)) {
                 listed.add(item.key().entity());
                 Entry last = changes.removed.remove(item.key());
                 if (last == null || !Objects.equals(last.fingerprint, item.fingerprint())) {
@@ -104,12 +104,18 @@ final class PublishedItems {
 
     /** Returns when the first item of a listing that has been applied is due again. */
     long nextRefresh(FeedListing listing, long now) {
-        return listing.items().keySet().stream()
+        return listing.items().values().stream()
+                .filter(item -> !hasEnded(item, now))
+                .map(FeedItem::key)
                 .map(entries::get)
                 .filter(Objects::nonNull)
                 .mapToLong(entry -> dueAt(entry, now))
                 .min()
                 .orElse(now + REFRESH.toMillis());
+    }
+
+    private static boolean hasEnded(FeedItem item, long now) {
+        return item.metadata().expires().orElse(Long.MAX_VALUE) <= now;
     }
 
     /** A time in the future means that the clock has been set back, so the item's age is unknown. */

@@ -23,8 +23,7 @@ final class ReadyMappings {
     private ReadyMappings() {}
 
     /**
-     * Returns the first ready rule that finds its list in an answer, and reads a position or a field from an item,
-     * unless the list is empty.
+     * Returns the first ready rule that makes a usable {@link FeedListing} of an answer.
      *
      * @param out receives the rule and a sample of its output
      * @throws ConnectorException if no rule fits
@@ -36,16 +35,12 @@ final class ReadyMappings {
                 RowMapping mapping = RowMapping.parseForFeed(rule.mapping());
                 Collection<FeedItem> items =
                         FeedListing.of(mapping, answer, now).items().values();
-                if (items.isEmpty() || items.stream().anyMatch(ReadyMappings::hasContent)) {
-                    out.accept("The ready rule '" + rule.format()
-                            + "' fits. To change it, save these lines for --mapping:");
-                    rule.mapping().lines().forEach(line -> out.accept("  " + line));
-                    out.accept(items.isEmpty() ? "The feed lists no items at present." : "Its first publications are:");
-                    items.stream().limit(SAMPLES).forEach(item -> out.accept("  " + describe(item)));
-                    return mapping;
-                }
-                hints.append("\n  " + rule.format() + ": the items have none of the rule's fields. If they describe"
-                        + " places, load them with 'hereabouts world import'");
+                out.accept(
+                        "The ready rule '" + rule.format() + "' fits. To change it, save these lines for --mapping:");
+                rule.mapping().lines().forEach(line -> out.accept("  " + line));
+                out.accept(items.isEmpty() ? "The feed lists no items at present." : "Its first publications are:");
+                items.stream().limit(SAMPLES).forEach(item -> out.accept("  " + describe(item)));
+                return mapping;
             } catch (UnusableException e) {
                 hints.append(e.hasList() ? "\n  " + rule.format() + ": " + e.getMessage() : "");
             } catch (InvalidDocumentException e) {
@@ -54,11 +49,8 @@ final class ReadyMappings {
         }
         throw new ConnectorException("no ready rule fits the answer, so nothing was published. The ready rules read the"
                 + " stations and vehicles of GBFS, the vehicle positions of GTFS Realtime, and GeoJSON features. For"
-                + " another feed, give --mapping; see docs/guides/feeds.md" + hints);
-    }
-
-    private static boolean hasContent(FeedItem item) {
-        return item.metadata().location() != null || !item.payload().equals("{}");
+                + " another feed, give --mapping; see docs/guides/feeds.md. To load places, such as GBFS's"
+                + " station_information, use 'hereabouts world import'" + hints);
     }
 
     private static String describe(FeedItem item) {

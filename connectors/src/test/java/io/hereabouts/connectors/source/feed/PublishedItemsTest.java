@@ -78,6 +78,22 @@ class PublishedItemsTest {
     }
 
     @Test
+    void shouldKeepAnItemWhoseTopicNameCannotBeMade() throws Exception {
+        poll("{id: 1, route: 7}, {id: 2}");
+
+        assertThat(poll("{id: 1, route: null}, {id: 2}").removed()).isEmpty();
+    }
+
+    @Test
+    void shouldNotTakeAnErrorMessageForAnObjectOfItems() throws Exception {
+        RowMapping keyed = RowMapping.parseForFeed(
+                "{each: payload, to: 'vans/{key}', entity: 'van/{key}', location: {lon: item.lon, lat: item.lat}}");
+
+        assertThatThrownBy(() -> FeedListing.of(keyed, "{\"error\": \"rate limit\"}".getBytes(UTF_8), now))
+                .hasMessageStartingWith("no item has a position");
+    }
+
+    @Test
     void shouldPublishAnItemAgainWhoseLastWriteIsInDoubt() throws Exception {
         FeedItem item = poll("{id: 1}").changed().get(0);
         published.put(item.key(), Entry.of(item, now).inDoubt());
@@ -100,10 +116,11 @@ class PublishedItemsTest {
     }
 
     private static String fleet(int size) {
-        return IntStream.range(0, size).mapToObj(id -> "{\"id\":" + id + "}").collect(Collectors.joining(","));
+        return IntStream.range(0, size).mapToObj(id -> "{id: " + id + "}").collect(Collectors.joining(","));
     }
 
-    private FeedListing listing(String vans) throws Exception {
+    private FeedListing listing(String items) throws Exception {
+        String vans = items.replace("{id: ", "{load: 0, id: ");
         String json = ("{t: " + now / 1_000 + ", vans: [" + vans + "]}").replaceAll("([a-z]+): ", "\"$1\": ");
         return FeedListing.of(RowMapping.parseForFeed(MAPPING), json.getBytes(UTF_8), now);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.transit.realtime.GtfsRealtime.FeedMessage;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RowMapping;
@@ -32,7 +33,7 @@ class ReadyMappingsTest {
                     """
                     stations | {"station_id": 7, "num_bikes_available": 4}        | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
                     stations | {"station_id": "7", "num_vehicles_available": 4}   | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
-                    bikes    | {"bike_id": "b", "lon": 8.6, "lat": 49.4}          | bike/b location=8.6,49.4 time=2024-03-01T10:15
+                    bikes    | {"bike_id": "b", "lon": 8.6, "lat": 49.4, "last_reported": null} | bike/b location=8.6,49.4 time=2024-03-01T10:15
                     vehicles | {"vehicle_id": "b", "is_reserved": true, "last_reported": "2024-03-01T09:00:00Z"} | bike/b time=2024-03-01T09:00
                     """)
     void shouldReadGbfs(String list, String item, String sample) throws Exception {
@@ -40,6 +41,17 @@ class ReadyMappingsTest {
 
         assertThat(out.get(0)).startsWith("The ready rule 'GBFS 2 and 3");
         assertThat(out.get(out.size() - 1)).contains(" entity=" + sample);
+    }
+
+    @Test
+    void shouldSkipTheEntitiesOfGtfsRealtimeThatAreNoVehicles() throws Exception {
+        FeedMessage.Builder night = FeedMessage.newBuilder();
+        night.getHeaderBuilder().setGtfsRealtimeVersion("2.0");
+        night.addEntityBuilder().setId("closure").getAlertBuilder();
+
+        ReadyMappings.fitting(night.build().toByteArray(), 0, out::add);
+
+        assertThat(out).endsWith("The feed lists no items at present.");
     }
 
     @Test

@@ -26,6 +26,9 @@ final class Evaluation {
     /** The current element of {@code each}. */
     JsonNode item = MissingNode.getInstance();
 
+    /** The position of the current item, from 0. */
+    int index;
+
     /** The key of the current item, if {@code each} gives an object. */
     JsonNode key = MissingNode.getInstance();
 

@@ -57,6 +57,7 @@ public final class Mapping {
     private final MappingLimits limits;
     private final PayloadFormat format;
     private final @Nullable RuleValue each;
+    private final @Nullable DeviceExpression when;
     private final boolean readsKey;
     private final Scope.@Nullable Text to;
     private final Scope.@Nullable Text entity;
@@ -85,6 +86,10 @@ public final class Mapping {
         if (written.has("each")) {
             scope.declare("item");
             scope.declare("key");
+        }
+        this.when = written.parsed("when", scope::condition).orElse(null);
+        if (written.has("when") && !written.has("each")) {
+            written.problem("when", "selects the items of 'each', which is missing");
         }
         this.to = written.parsed("to", text -> scope.template(text, Mapping::topicName))
                 .orElse(null);
@@ -280,9 +285,10 @@ public final class Mapping {
         return new Metadata(id, at, millis, fence, end, isRejected, isInvalid, missing, messageId(evaluation));
     }
 
+    /** Returns the id of the message and the position of the item, so that equal items of one list remain two. */
     private @Nullable String messageId(Evaluation evaluation) {
         try {
-            return messageId == null ? null : messageId.identifier(evaluation);
+            return messageId == null ? null : messageId.identifier(evaluation) + "/" + evaluation.index;
         } catch (MissingValueException e) {
             return null;
         }
@@ -334,6 +340,7 @@ public final class Mapping {
                 problems.add(new Problem(i, "each", excess, items.size() - i));
                 return;
             }
+            evaluation.index = i;
             evaluation.key = keys.hasNext() ? TextNode.valueOf(keys.next()) : MissingNode.getInstance();
             evaluation.item = items.isArray() ? items.get(i) : items.get(evaluation.key.asText());
             bytes += deriveItem(evaluation, i, publications, problems);
@@ -355,10 +362,17 @@ public final class Mapping {
     private int deriveItem(
             Evaluation evaluation, @Nullable Integer index, List<Derived> publications, List<Problem> problems) {
         TopicName topic;
+        String step = "when";
         try {
+            if (when != null && !evaluation.evaluate(when).booleanValue()) {
+                return 0;
+            }
+            step = "to";
             topic = topicName(Objects.requireNonNull(to).of(evaluation));
         } catch (MissingValueException | IllegalArgumentException e) {
-            problems.add(new Problem(index, "to", MissingValueException.shortened(e.getMessage()), 1));
+            String reason = MissingValueException.shortened(e.getMessage());
+            problems.add(
+                    new Problem(index, step, reason, 1, metadata(evaluation).entity()));
             return 0;
         }
         Metadata metadata = metadata(evaluation);
@@ -381,7 +395,7 @@ public final class Mapping {
             return MAX_PAYLOAD_BYTES;
         }
         if (evaluation.budget.isExhausted()) {
-            problems.add(new Problem(index, "payload", DeviceExpression.Budget.EXHAUSTED, 1));
+            problems.add(new Problem(index, "payload", DeviceExpression.Budget.EXHAUSTED, 1, metadata.entity()));
             return 0;
         }
         publications.add(new Derived(

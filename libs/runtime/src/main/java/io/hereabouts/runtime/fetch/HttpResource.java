@@ -23,8 +23,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,10 @@ public final class HttpResource {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int MAX_REDIRECTS = 5;
+
+    /** A shorter value, such as {@code json}, occurs in other URLs by chance. */
+    private static final int MIN_KEY_LENGTH = 8;
+
     private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
 
     private static final String USER_AGENT = "Hereabouts/"
@@ -70,15 +75,14 @@ public final class HttpResource {
      * What a server has said about its answer.
      *
      * @param isModified false if the server has answered 304 to a conditional request, and so has sent no body
-     * @param mediaType the Content-Type in lower case, without parameters; empty if there is none
      * @param conditions the header fields that make the next request conditional
      */
-    public record Answer(boolean isModified, String mediaType, Map<String, String> conditions) {}
+    public record Answer(boolean isModified, Map<String, String> conditions) {}
 
     private final URI url;
     private final Map<String, String> headers;
 
-    /** The parameters of the query, and the values of the variables in the URL. */
+    /** The values of the variables, and the long values in the query and in the header fields. */
     private final List<String> keys;
 
     private HttpResource(URI url, Map<String, String> headers, List<String> keys) {
@@ -103,10 +107,6 @@ public final class HttpResource {
     public static HttpResource of(String url, List<String> headerLines, Function<String, @Nullable String> variables) {
         List<String> keys = new ArrayList<>();
         URI parsed = parse(expand(url, variables, keys));
-        if (parsed.getRawQuery() != null) {
-            keys.addAll(List.of(parsed.getRawQuery().split("&")));
-        }
-        keys.removeIf(String::isEmpty);
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         if (parsed.getUserInfo() != null) {
             String login = parsed.getUserInfo() + (parsed.getUserInfo().contains(":") ? "" : ":");
@@ -114,10 +114,21 @@ public final class HttpResource {
         }
         for (int i = 0; i < headerLines.size(); i++) {
             if (!headerLines.get(i).isBlank()) {
-                addHeader(expand(headerLines.get(i), variables, new ArrayList<>()), i + 1, headers);
+                addHeader(expand(headerLines.get(i), variables, keys), i + 1, headers);
             }
         }
+        Stream.concat(
+                        parametersOf(parsed).stream().map(parameter -> parameter.replaceFirst("[^=]*=", "")),
+                        headers.values().stream().map(value -> value.replaceFirst("\\S+ ", "")))
+                .filter(value -> value.length() >= MIN_KEY_LENGTH)
+                .forEach(keys::add);
         return new HttpResource(parsed, headers, List.copyOf(keys));
+    }
+
+    private static List<String> parametersOf(URI url) {
+        return Objects.toString(url.getQuery(), "").isEmpty()
+                ? List.of()
+                : List.of(url.getQuery().split("&"));
     }
 
     private static String expand(String text, Function<String, @Nullable String> variables, List<String> values) {
@@ -166,7 +177,7 @@ public final class HttpResource {
     /**
      * Fetches the resource, and follows redirects. A body in gzip is decompressed, whatever its header says.
      *
-     * @param conditions those of the last {@link Answer}; empty for an unconditional request
+     * @param conditions the conditions of the last {@link Answer}; empty for an unconditional request
      * @param body receives the body, on another thread. After an exception, it may have received a part.
      * @throws FetchException if the server does not answer with 200 or 304, or its answer is incomplete or exceeds a
      *     limit
@@ -220,7 +231,7 @@ public final class HttpResource {
         HttpHeaders fields = response.headers();
         int status = response.statusCode();
         if (status == 304 && !conditions.isEmpty()) {
-            return new Answer(/* isModified= */ false, "", conditions);
+            return new Answer(/* isModified= */ false, conditions);
         }
         if (status != 200) {
             String advice = status == 401 || status == 403 ? "; check the key" : "";
@@ -229,8 +240,7 @@ public final class HttpResource {
         Map<String, String> next = new TreeMap<>();
         fields.firstValue("ETag").ifPresent(tag -> next.put("If-None-Match", tag));
         fields.firstValue("Last-Modified").ifPresent(time -> next.put("If-Modified-Since", time));
-        String type = fields.firstValue("Content-Type").orElse("").replaceFirst(";.*", "");
-        return new Answer(/* isModified= */ true, type.strip().toLowerCase(Locale.ROOT), next);
+        return new Answer(/* isModified= */ true, next);
     }
 
     private static Duration retryAfter(HttpHeaders fields) {
@@ -267,8 +277,10 @@ public final class HttpResource {
             throw new FetchException(redirect + ", which is not encrypted");
         }
         String decoded = URLDecoder.decode(to.toString(), UTF_8);
-        if (!isOwnHost && keys.stream().anyMatch(key -> to.toString().contains(key) || decoded.contains(key))) {
-            throw new FetchException(redirect + " with a parameter of your URL, which may be a key; if you trust that"
+        boolean passesKey = keys.stream().anyMatch(key -> to.toString().contains(key) || decoded.contains(key))
+                || !Collections.disjoint(parametersOf(url), parametersOf(to));
+        if (!isOwnHost && passesKey) {
+            throw new FetchException(redirect + " with a part of your request, which may be a key; if you trust that"
                     + " host, give its URL");
         }
     }

@@ -88,7 +88,9 @@ class HttpResourceTest {
 
         assertThat(failureOf(exchange -> redirect(exchange, other + exchange.getRequestURI()), LIMITS))
                 .hasMessageContaining("may be a key");
-        assertThat(requests).hasSize(1);
+        assertThat(failureOf(exchange -> redirect(exchange, other + "/?token=" + KEY), LIMITS))
+                .hasMessageContaining("may be a key");
+        assertThat(requests).hasSize(2);
     }
 
     @Test

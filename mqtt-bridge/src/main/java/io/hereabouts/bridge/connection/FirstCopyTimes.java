@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * stamps its copy of a packet with its own clock. With the time of the first copy, the others are ordinary duplicates.
  * They are still published, because the write of the first copy can fail. Thread-safe.
  */
-final class FirstCopies {
+final class FirstCopyTimes {
 
     /** The time after which a device may use an id again. */
     static final long WINDOW_MILLIS = 600_000;

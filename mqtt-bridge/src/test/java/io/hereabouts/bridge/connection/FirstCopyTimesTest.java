@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FirstCopiesTest {
+class FirstCopyTimesTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -19,7 +19,7 @@ class FirstCopiesTest {
     })
     void shouldGiveTheFirstTimeOnlyToARecentEqualMessage(
             String entity, String topic, String id, String payload, long now, long expected) {
-        var copies = new FirstCopies();
+        var copies = new FirstCopyTimes();
         assertThat(copies.timeOf("node/1", "t", "7", UTF_8.encode("a"), 100, 0)).isEqualTo(100);
 
         assertThat(copies.timeOf(entity, topic, id, UTF_8.encode(payload), 200, now))
