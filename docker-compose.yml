@@ -259,6 +259,41 @@ services:
         condition: service_healthy
     restart: unless-stopped
 
+  # Polls an HTTP feed. It starts only with --profile feed; see docs/guides/feeds.md. Never run two containers with the
+  # same id. The process reads the URL from its environment, because the URL may contain a key.
+  feed: &feed
+    <<: *hereabouts
+    profiles: ["feed"]
+    command: source $${FEED_URL} --id=${FEED_ID:-feed} ${FEED_OPTIONS:-}
+    environment: &feed-settings
+      <<: *settings
+      FEED_URL: ${FEED_URL:-}
+      FEED_KEY: ${FEED_KEY:-}
+      HEREABOUTS_HTTP_PORT: 9400
+      HEREABOUTS_JAVA_OPTS: -Xmx512m
+    # The directory has the mappings and the header files. The user 10001 must be able to read them.
+    working_dir: /feeds
+    volumes:
+      - ./feeds:/feeds:ro,z
+    networks:
+      default:
+        # Prometheus finds all feeds by this name.
+        aliases: [feeds]
+    extra_hosts: *docker-host
+    stop_grace_period: 20s
+    depends_on:
+      <<: *kafka-ready
+    restart: unless-stopped
+
+  # Add a service like this one for each further feed. If you use deploy/docker/cluster.yml, add it there too.
+  # buses:
+  #   <<: *feed
+  #   command: source $${FEED_URL} --id=buses --every=15s
+  #   environment:
+  #     <<: *feed-settings
+  #     FEED_URL: ${BUSES_URL:-}
+  #     FEED_KEY: ${BUSES_KEY:-}
+
   # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:
     <<: *own-image

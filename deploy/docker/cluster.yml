@@ -144,6 +144,7 @@ services:
   tracker: *server
   edge: *server
   console: *server
+  feed: *server
   cli: *client
 
   tar:

@@ -32,7 +32,8 @@ services:
       HEREABOUTS_CONSOLE_URL: https://${PUBLIC_HOST:?set it to the host name in your certificate}:${CONSOLE_PORT:-443}
 
   # These variables are not those of the service 'cli', so that the source never gets an administrator's login.
-  # The role of the source's user needs 'source-*' among its client-ids.
+  # The role of the source's user needs 'source-*' among its client-ids. A feed needs no login, because it writes to
+  # Kafka.
   source:
     environment:
       HEREABOUTS_MQTT_USERNAME: ${SOURCE_MQTT_USERNAME:-}

@@ -140,6 +140,27 @@ source:
     limits: {memory: 512Mi}
   env: []
 
+# One pod for each HTTP feed; see docs/guides/feeds.md. Only url is required. "helm --wait" waits for the first answer
+# of each feed.
+feeds: {}
+  # buses:
+  #   # ${NAME} stands for an environment variable. Never write a key itself here, because the URL is an argument.
+  #   url: https://example.org/vehicles.pb?key=${KEY}
+  #   # A Secret whose keys become environment variables. They are also mounted in /etc/hereabouts/feed.
+  #   existingSecret: buses
+  #   # The key of that Secret that has header fields, one in each line, such as "Authorization: Bearer 123".
+  #   headerFile: headers
+  #   # The mapping, as an object or as text: --set-file feeds.buses.mapping=buses.yaml. The default is a ready rule.
+  #   mapping: {}
+  #   every: 30s
+  #   # The name under which the source stores its items. The default is the name of the feed.
+  #   id: buses
+  #   javaOptions: -Xmx512m
+  #   resources:
+  #     requests: {cpu: 100m, memory: 1Gi}
+  #     limits: {memory: 1Gi}
+  #   env: []
+
 # The Job that runs "hereabouts topics init" before each install and upgrade.
 topics:
   javaOptions: -Xmx256m

@@ -40,6 +40,25 @@ tests:
           - {labels: '{component="router"}', value: 1}
           - {labels: '{component="resolver"}', value: 1}
 
+  - name: one alert for a feed that stays down, none for a short outage, and another for a source without Kafka
+    interval: 1m
+    input_series:
+      - {series: 'hereabouts_source_feed_up{instance="down"}', values: 1 0x20}
+      - {series: 'hereabouts_ready{instance="down"}', values: 1 0x20}
+      - {series: 'hereabouts_source_feed_up{instance="back"}', values: 1 0x10 1x10}
+      - {series: 'hereabouts_ready{instance="back"}', values: 1 0x10 1x10}
+      - {series: 'hereabouts_source_feed_up{instance="no-kafka"}', values: 1x21}
+      - {series: 'hereabouts_ready{instance="no-kafka"}', values: 1x11 0x10}
+    promql_expr_test:
+      - expr: sum by (alertname, instance) (ALERTS{instance!="",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: sum by (alertname, instance) (ALERTS{instance!="",alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="HereaboutsFeedDown",instance="down"}', value: 1}
+          - {labels: '{alertname="HereaboutsNotReady",instance="no-kafka"}', value: 1}
+
   - name: an outage, not a start
     interval: 1m
     input_series:

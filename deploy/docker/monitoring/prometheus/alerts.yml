@@ -24,12 +24,21 @@ groups:
           description: Start the component, or add it to the targets of Prometheus.
 
       - alert: HereaboutsNotReady
-        expr: hereabouts_ready == 0
+        expr: hereabouts_ready == 0 unless on (job, instance) hereabouts_source_feed_up == 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is not ready"
           description: The process lists the reasons at /health/ready, such as an outage of Kafka or PostGIS.
+
+      # Public feeds often fail for a few minutes, so this alert replaces HereaboutsNotReady for them.
+      - alert: HereaboutsFeedDown
+        expr: hereabouts_source_feed_up == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gets no usable answer from its feed"
+          description: The items of the feed are outdated. The source's log and /health/ready have the reason.
 
       # increase() misses the messages that a new process dropped before its first scrape. The rule therefore uses the
       # counter's value during the first 5 minutes of a process.

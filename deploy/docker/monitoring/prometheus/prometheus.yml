@@ -10,7 +10,7 @@ scrape_configs:
   - job_name: hereabouts
     # Docker's DNS returns one address for each container of a service, so scaled services are scraped completely.
     dns_sd_configs:
-      - names: [edge, router, resolver, tracker, console]
+      - names: [edge, router, resolver, tracker, console, feeds]
         type: A
         port: 9400
         refresh_interval: 10s

@@ -19,6 +19,13 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
   {{- $_ := set $settings "kafka.settings-file" "/etc/hereabouts/kafka/client.properties" }}
 {{- end }}
 
+{{- with .feed }}
+  {{- $_ := set $settings "http.port" "9400" }}
+  {{- with .existingSecret }}
+    {{- $_ := set $secrets "feed" . }}
+  {{- end }}
+{{- end }}
+
 {{- if and $values.postgis.url (has .component (list "resolver" "tracker" "console")) }}
   {{- $_ := set $settings "world.kind" "postgis" }}
   {{- $_ := set $settings "world.postgis.url" $values.postgis.url }}
@@ -77,7 +84,7 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 
 {{/* The pod template of a component. */}}
 {{- define "hereabouts.pod" -}}
-{{- $own := get .Values .component }}
+{{- $own := .feed | default (get .Values .component) }}
 {{- $isJob := eq .component "topics" }}
 {{- $configuration := include "hereabouts.configuration" . | fromYaml -}}
 metadata:
@@ -85,7 +92,12 @@ metadata:
   labels:
     {{- $labels := include "hereabouts.selectorLabels" . | fromYaml }}
     {{- merge $labels (.Values.podLabels | default dict) | toYaml | nindent 4 }}
-  {{- with .Values.podAnnotations }}
+  {{- /* A source reads its mapping only when it starts, so a new mapping must replace the pod. */}}
+  {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
+  {{- with $own.mapping }}
+    {{- $_ := set $annotations "checksum/mapping" (toJson . | sha256sum) }}
+  {{- end }}
+  {{- with $annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -114,7 +126,7 @@ spec:
       image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args:
-        - {{ .component }}
+        - {{ eq .component "feed" | ternary "source" .component }}
         {{- if $isJob }}
         - init
         {{- /* An unknown variable is ignored, but an unknown argument fails the Job before any pod is replaced. */}}
@@ -130,7 +142,23 @@ spec:
         {{- range $own.args }}
         - {{ quote . }}
         {{- end }}
+        {{- else if .feed }}
+        - {{ quote $own.url }}
+        - {{ $own.id | default $own.name | print "--id=" | quote }}
+        {{- with $own.every }}
+        - {{ print "--every=" . | quote }}
         {{- end }}
+        {{- if $own.mapping }}
+        - --mapping=/etc/hereabouts/mapping/mapping.yaml
+        {{- end }}
+        {{- with $own.headerFile }}
+        - {{ print "--header-file=/etc/hereabouts/feed/" . | quote }}
+        {{- end }}
+        {{- end }}
+      {{- with $configuration.secrets.feed }}
+      envFrom:
+        - secretRef: {name: {{ quote . }}}
+      {{- end }}
       env:
         {{- range $name, $value := $configuration.settings }}
         - name: HEREABOUTS_{{ regexReplaceAll "[.-]" $name "_" | upper }}
@@ -177,6 +205,11 @@ spec:
           mountPath: /etc/hereabouts/passwords
           readOnly: true
         {{- end }}
+        {{- if $own.mapping }}
+        - name: mapping
+          mountPath: /etc/hereabouts/mapping
+          readOnly: true
+        {{- end }}
         {{- /* No mount has a subPath, because the kubelet would not update such a file. */}}
         {{- range $name, $_ := $configuration.secrets }}
         - name: {{ $name }}
@@ -189,6 +222,11 @@ spec:
     {{- if not (dig "persistence" "enabled" false $own) }}
     - name: data
       emptyDir: {}
+    {{- end }}
+    {{- if $own.mapping }}
+    - name: mapping
+      configMap:
+        name: {{ include "hereabouts.fullname" . }}-{{ .suffix }}
     {{- end }}
     {{- with $passwords }}
     - name: passwords

@@ -40,6 +40,23 @@
   {{- fail "source.enabled needs source.url and source.topics. Set the other broker and its topic filters." }}
 {{- end }}
 
+{{- $ids := dict }}
+{{- range $name, $feed := .Values.feeds }}
+  {{- $id := $feed.id | default $name }}
+  {{- $object := printf "%s-feed-%s" (include "hereabouts.fullname" $) $name }}
+  {{- if hasKey $ids $id }}
+    {{- fail (printf "The feeds %s and %s have the same id. Give each feed its own id." (get $ids $id) $name) }}
+  {{- else if gt (len $object) 52 }}
+    {{- fail (printf "The name %s has over 52 characters. Shorten the name of the feed or of the release." $object) }}
+  {{- else if regexMatch `\$\(|^https?://[^/?]*[^/?}]@` $feed.url }}
+    {{- /* Kubernetes would replace $(NAME) in the argument. */}}
+    {{- fail (printf "feeds.%s.url would show a key in the process list. Write the key as ${NAME}." $name) }}
+  {{- else if and $feed.headerFile (not $feed.existingSecret) }}
+    {{- fail (printf "feeds.%s.headerFile is a key of a Secret. Set feeds.%s.existingSecret." $name $name) }}
+  {{- end }}
+  {{- $_ := set $ids $id $name }}
+{{- end }}
+
 {{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"

@@ -101,7 +101,8 @@ public final class SourceCommand extends ConnectorCommand {
     ConnectorConfig config(TopicCatalogue topics) throws InputException {
         ParseResult given = spec.commandLine().getParseResult();
         String name = id == null ? null : name("--id", id);
-        if (url != null && HttpResource.isUrl(url)) {
+        // The whole URL of a feed may be a variable.
+        if (url != null && (HttpResource.isUrl(url) || url.startsWith("${"))) {
             refuse(KAFKA_OPTIONS, "a Kafka topic", "a feed");
             refuse(optionsOf("broker"), "the URL of a broker", "a feed");
             RowMapping chosen = given.hasMatchedOption("--mapping") ? mapping(RowMapping::parseForFeed) : null;

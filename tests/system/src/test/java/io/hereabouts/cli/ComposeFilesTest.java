@@ -125,6 +125,16 @@ class ComposeFilesTest {
         }
     }
 
+    @Test
+    void shouldLetPrometheusFindEveryFeedByOneName() throws IOException {
+        JsonNode feed = services(BASE).path("feed");
+        JsonNode discovery = read("../../deploy/docker/monitoring/prometheus/prometheus.yml")
+                .at("/scrape_configs/0/dns_sd_configs/0");
+
+        assertThat(texts(feed.at("/networks/default/aliases"))).isNotEmpty().isSubsetOf(texts(discovery.path("names")));
+        assertThat(feed.at("/environment/HEREABOUTS_HTTP_PORT")).isEqualTo(discovery.path("port"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {BASE, CLUSTER})
     void shouldBackUpEveryVolumeThatCannotBeMadeAgain(String file) throws IOException {
@@ -155,7 +165,7 @@ class ComposeFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resolver", "router", "tracker", "edge", "console"})
+    @ValueSource(strings = {"resolver", "router", "tracker", "edge", "console", "feed"})
     void shouldDependOnEveryBrokerSoThatKafkaStopsLast(String server) throws IOException {
         String dependencies = "/" + server + "/depends_on";
 

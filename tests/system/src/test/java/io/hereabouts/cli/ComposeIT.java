@@ -10,6 +10,7 @@ import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.system.OneStationFeed;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -52,6 +55,7 @@ class ComposeIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String OLD_EDGE_ID = "edge-of-version-1";
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\{(\\w+):-(.*?)}");
 
     private final Started started = new Started();
     private final int httpPort = Ports.free();
@@ -150,6 +154,38 @@ class ComposeIT {
                     .asString(StandardCharsets.UTF_8)
                     .contains("http://console:8080/ogc/collections");
         }
+    }
+
+    @Test
+    void shouldPollAFeedWhoseKeysAreOnlyInTheEnvironment() throws Exception {
+        Path feeds = Files.createDirectory(directory.resolve("feeds"));
+        Files.writeString(feeds.resolve("headers.txt"), "X-Key: ${FEED_KEY}");
+        try (OneStationFeed feed = new OneStationFeed();
+                MqttTestClient subscriber = MqttTestClient.connected(mqttPort, "bikes")) {
+            subscriber.subscribe("readings/station/7", MqttQos.AT_LEAST_ONCE);
+            Map<String, String> variables = Map.of(
+                    "FEED_URL",
+                    feed.url(OneStationFeed.KEY),
+                    "FEED_KEY",
+                    OneStationFeed.KEY,
+                    "FEED_OPTIONS",
+                    "--header-file=headers.txt");
+            String command = interpolate(command("feed"), variables);
+
+            try (ChildProcess source = Jvm.of("feed", Hereabouts.class)
+                    .small(256)
+                    .environment(environment("feed", variables))
+                    .workingDirectory(feeds)
+                    .arguments((Object[]) command.split(" ", -1))
+                    .arguments(options(addresses).toArray())
+                    .start()) {
+                awaitOutput(source, "listed 1");
+                await().atMost(TIMEOUT)
+                        .until(() -> subscriber.payloads().toString().contains("\"bikes\":4"));
+                assertThat(command + source.output()).doesNotContain(OneStationFeed.KEY);
+            }
+        }
+        assertThat(feeds.toFile().list()).as("the read-only directory").containsExactly("headers.txt");
     }
 
     @Test
@@ -318,8 +354,11 @@ class ComposeIT {
         return "\"" + String.join("\" \"", entrypoint(container)) + "\" ";
     }
 
-    private static String withDefaults(String text) {
-        return text.replaceAll("\\$\\{HEREABOUTS_PARTITIONS.*}", "2").replaceAll("\\$\\{\\w+:-(.*?)}", "$1");
+    /** Replaces each variable by its value or its default, and {@code $$} by {@code $}, as Compose does. */
+    private static String interpolate(String text, Map<String, String> variables) {
+        return VARIABLE.matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group(1) == null ? "$" : variables.getOrDefault(found.group(1), found.group(2))));
     }
 
     private String command(String service) {
@@ -328,12 +367,18 @@ class ComposeIT {
 
     /** Returns a service's environment with two partitions, and the defaults of Compose's other variables. */
     private Map<String, String> environment(String service) {
+        return environment(service, Map.of());
+    }
+
+    private Map<String, String> environment(String service, Map<String, String> given) {
+        Map<String, String> variables = new HashMap<>(given);
+        variables.put("HEREABOUTS_PARTITIONS", "2");
         return services.path(service)
                 .path("environment")
                 .propertyStream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
-                        variable -> withDefaults(variable.getValue().asText())));
+                        variable -> interpolate(variable.getValue().asText(), variables)));
     }
 
     private String cli(String... arguments) {

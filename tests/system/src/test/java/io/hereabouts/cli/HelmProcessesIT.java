@@ -10,6 +10,7 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.PemFiles;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.security.PasswordHash;
+import io.hereabouts.system.OneStationFeed;
 import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
@@ -174,6 +175,41 @@ class HelmProcessesIT {
     }
 
     @Test
+    void shouldPollAFeedWithItsMappingAndTheKeysOfItsSecret() throws Exception {
+        String feedValues =
+                """
+                feeds:
+                  bikes:
+                    url: %s
+                    existingSecret: bikes
+                    headerFile: headers
+                    mapping:
+                      each: /data/stations
+                      to: docks/{item.station_id}
+                      entity: dock/{item.station_id}
+                      fields: {free: item.num_docks_available}
+                """;
+        String key = OneStationFeed.KEY;
+        secrets.put("bikes", Map.of("KEY", key.getBytes(UTF_8), "headers", ("X-Key: " + key).getBytes(UTF_8)));
+        try (OneStationFeed feed = new OneStationFeed();
+                MqttTestClient subscriber = inside("docks").build().connect()) {
+            subscriber.subscribe("docks/7", MqttQos.AT_LEAST_ONCE);
+            List<String> options = new ArrayList<>(values);
+            options.add("--values="
+                    + Files.writeString(directory.resolve("feed.yaml"), feedValues.formatted(feed.url("${KEY}"))));
+            Chart withFeed = Chart.render(options.toArray(String[]::new));
+            pods.put("feed", createPod(withFeed, "feed", "127.0.0.8"));
+
+            start("feed");
+
+            awaitProbe("feed", "readinessProbe");
+            await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("{\"free\":11}"));
+            assertThat(pod("feed").portBehind(withFeed.object("Service", "hereabouts-headless"), 9400))
+                    .isEqualTo(9400);
+        }
+    }
+
+    @Test
     void shouldCreateNothingWhenTheTopicsJobRunsAgain() throws Exception {
         assertThat(output(job(chart))).contains("all Kafka topics are correct").doesNotContain("created");
     }
@@ -232,7 +268,7 @@ class HelmProcessesIT {
 
     private LocalPod createPod(Chart from, String component, String address) throws IOException {
         LocalPod pod = new LocalPod("hereabouts-" + component + "-0", address, from.pod(component), directory);
-        pod.mountVolumes(secrets);
+        pod.mountVolumes(from, secrets);
         return pod;
     }
 

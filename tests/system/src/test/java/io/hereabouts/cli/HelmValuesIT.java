@@ -41,6 +41,13 @@ class HelmValuesIT {
                     console.ingress.host=                | console.ingress.host is not set
                     source.enabled=true                  | needs source.url
                     source.url=mqtt://ann:secret@broker  | pattern
+                    feeds.a.every=5s                     | url
+                    feeds.a.url=mqtt://broker            | pattern
+                    feeds.a.url=http://ann:secret@host   | would show a key
+                    feeds.a.url=http://host?key=$(KEY)   | would show a key
+                    feeds.a.url=http://a,feeds.a.headerFile=b | Set feeds.a.existingSecret
+                    feeds.a.url=http://a,feeds.b.url=http://b,feeds.b.id=a | have the same id
+                    feeds.the-stations-of-all-bike-sharing-systems.url=http://a | over 52 characters
                     edges.replicas=3                     | not allowed
                     edge.replica=3                       | not allowed
                     """)
@@ -101,6 +108,36 @@ class HelmValuesIT {
                         .at("/spec/strategy/type")
                         .asText())
                 .isEqualTo("Recreate");
+    }
+
+    @Test
+    void shouldRunOnePodForEachFeedWithOnlyItsOwnSecret() throws IOException {
+        Chart chart = Chart.render(
+                Chart.ALL_FEATURES,
+                "--set=feeds.bikes.url=https://bikes,feeds.buses.existingSecret=keys,feeds.buses.every=15s",
+                "--set-literal=feeds.buses.url=https://ann:${PASSWORD}@buses",
+                "--set=feeds.buses.id=city");
+        JsonNode bikes = chart.object("StatefulSet", "hereabouts-feed-bikes").path("spec");
+        JsonNode buses = chart.object("StatefulSet", "hereabouts-feed-buses").path("spec");
+
+        assertThat(bikes.findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("source", "https://bikes", "--id=bikes");
+        assertThat(buses.findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("source", "https://ann:${PASSWORD}@buses", "--id=city", "--every=15s");
+        assertThat(bikes.findValuesAsText("secretName")).containsExactly("kafka");
+        assertThat(buses.findValuesAsText("secretName")).containsExactlyInAnyOrder("kafka", "keys");
+        assertThat(bikes.path("replicas").asInt()).isOne();
+        assertThat(bikes.path("selector")).isNotEqualTo(buses.path("selector"));
+    }
+
+    @Test
+    void shouldReplaceThePodOfAFeedWhenItsMappingChanges() throws IOException {
+        String feed = "--set=feeds.a.url=https://a,feeds.a.mapping.each=";
+
+        assertThat(Chart.render(Chart.ALL_FEATURES, feed + "/old").pod("feed"))
+                .isNotEqualTo(Chart.render(Chart.ALL_FEATURES, feed + "/new").pod("feed"));
     }
 
     @Test

@@ -31,6 +31,7 @@ final class LocalPod {
     private final JsonNode template;
     private final JsonNode container;
     private final Path root;
+    private final Map<String, String> secretVariables = new LinkedHashMap<>();
 
     /** The texts to replace in variables and Secrets: mount paths, the wildcard address and names of Services. */
     private final Map<String, String> replacements = new LinkedHashMap<>();
@@ -50,8 +51,12 @@ final class LocalPod {
         return address;
     }
 
-    /** Creates the directory of each volume mount, with the files of its Secret. */
-    void mountVolumes(Map<String, Map<String, byte[]>> secrets) throws IOException {
+    /** Creates the directory of each volume mount with the files of its Secret or ConfigMap, and reads envFrom. */
+    void mountVolumes(Chart chart, Map<String, Map<String, byte[]>> secrets) throws IOException {
+        for (JsonNode source : container.path("envFrom")) {
+            secrets.getOrDefault(source.at("/secretRef/name").asText(), Map.of())
+                    .forEach((key, value) -> secretVariables.put(key, new String(value, StandardCharsets.UTF_8)));
+        }
         for (JsonNode mount : container.path("volumeMounts")) {
             Path target = Files.createDirectories(
                     Path.of(root + mount.path("mountPath").asText()));
@@ -63,6 +68,13 @@ final class LocalPod {
                     String secret = volume.at("/secret/secretName").asText();
                     for (var file : secrets.getOrDefault(secret, Map.of()).entrySet()) {
                         Files.write(target.resolve(file.getKey()), localize(file.getValue()));
+                    }
+                } else if (volume.has("configMap")) {
+                    JsonNode map = chart.object(
+                            "ConfigMap", volume.at("/configMap/name").asText());
+                    for (var file : map.path("data").properties()) {
+                        Files.writeString(
+                                target.resolve(file.getKey()), file.getValue().asText());
                     }
                 }
             }
@@ -76,7 +88,12 @@ final class LocalPod {
 
     /** Starts the container's process. */
     ChildProcess start() {
-        return exec(container.path("args").valueStream().map(JsonNode::asText).toArray(String[]::new));
+        return exec(container
+                .path("args")
+                .valueStream()
+                .map(JsonNode::asText)
+                .map(this::localize)
+                .toArray(String[]::new));
     }
 
     /** Starts a {@code hereabouts} command in the container's environment, as {@code kubectl exec} does. */
@@ -96,6 +113,7 @@ final class LocalPod {
                 .small(256)
                 .options(options)
                 .withoutEnvironment(variable -> variable.startsWith("HEREABOUTS_"))
+                .environment(secretVariables)
                 .wrapper(environment)
                 .workingDirectory(root.resolve("var/lib/hereabouts"))
                 .arguments((Object[]) arguments)

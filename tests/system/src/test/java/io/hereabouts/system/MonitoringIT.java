@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.connectors.source.feed.FeedSourceConfig;
+import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
@@ -72,6 +74,10 @@ class MonitoringIT {
                 EmbeddedStack.launch(settings, endpoint.metrics(), TwoEdges.CITY.entities(), health, line -> {}));
         stack.startTracker(endpoint.metrics());
         stack.startConsole(endpoint.metrics());
+        String url = cluster.add(new OneStationFeed()).url(OneStationFeed.KEY);
+        HttpResource feed = HttpResource.of(url, List.of("X-Key: " + OneStationFeed.KEY), System::getenv);
+        cluster.add(new FeedSourceConfig("bikes", feed, null, Duration.ofSeconds(30), line -> {})
+                .launch(settings, Settings.topics(settings), endpoint.metrics()));
         client = cluster.add(MqttTestClient.connected(stack.mqttPort(), "client"));
         client.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", TwoEdges.neighborhood());
         await().until(() -> prometheus.status("/-/ready") == 200);
