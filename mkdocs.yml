@@ -72,6 +72,7 @@ nav:
       - Why Hereabouts: project/overview.md
       - tutorials/city.md
       - tutorials/fleet.md
+      - tutorials/bikes.md
       - guides/console.md
       - limitations.md
   - Use:

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows both tutorials with Docker Compose in place of {@code up}. {@code deploy/docker/try} runs this test. */
+/** Follows two tutorials with Docker Compose in place of {@code up}. {@code deploy/docker/try} runs this test. */
 @Tag("docker")
 class DockerTutorialsIT {
 
