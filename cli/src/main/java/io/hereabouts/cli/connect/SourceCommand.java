@@ -31,8 +31,8 @@ import picocli.CommandLine.ParseResult;
                     + " no longer listed. Without --mapping, it tries the ready rules. Write a key as a variable of the"
                     + " environment, such as '?key=$${FEED_KEY}', so that it is not in the process list. See"
                     + " docs/guides/feeds.md.",
-            "With a broker's URL, the source keeps a persistent session at that broker, and publishes each message at least once"
-                    + " through the edge that -h, -p, -u and -P describe. See docs/guides/brokers.md.",
+            "With a broker's URL, the source keeps a persistent session at that broker, and publishes each message"
+                    + " at least once through the edge that -h, -p, -u and -P describe. See docs/guides/brokers.md.",
             "With --from, the source is a consumer group that begins with the oldest record, and publishes each JSON"
                     + " or Avro record at least once. It writes invalid records to the Kafka topic dead-letters. It"
                     + " prints one line when it has joined the group, and runs until Ctrl-C or SIGTERM. See"

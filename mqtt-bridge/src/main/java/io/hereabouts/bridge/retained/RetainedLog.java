@@ -92,8 +92,8 @@ final class RetainedLog {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "Not retaining messages of replays and sources, such as {}, while three quarters of edge.retained-bytes are used;"
-                            + " raise that setting, and restart the edge",
+                    "Not retaining messages of replays and sources, such as {}, while three quarters of"
+                            + " edge.retained-bytes are used; raise that setting, and restart the edge",
                     key.topic());
         }
     }

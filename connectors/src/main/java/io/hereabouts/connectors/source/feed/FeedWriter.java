@@ -148,8 +148,9 @@ final class FeedWriter implements AutoCloseable {
                     .filter(ofOthers::containsKey)
                     .findFirst()
                     .ifPresent(item -> LOG.warn(
-                            "The source {} has published {} too. If that was this feed, continue with its --id. If it is another"
-                                    + " feed, the two overwrite each other, so give --mapping with another 'to' and 'entity'",
+                            "The source {} has published {} too. If that was this feed, continue with its --id. If it"
+                                    + " is another feed, the two overwrite each other, so give --mapping with another"
+                                    + " 'to' and 'entity'",
                             ofOthers.get(item),
                             item.entity()));
             ofOthers.clear();

@@ -27,8 +27,8 @@ final class PublishedItems {
     /**
      * What is known about a published item. Its place is kept so that its removal reaches the same subscribers.
      *
-     * @param fingerprint the fingerprint of the last publication; null while a write is under way, so that the item counts as
-     *     changed after a failure
+     * @param fingerprint the fingerprint of the last publication; null while a write is under way, so that the item
+     *     counts as changed after a failure
      */
     record Entry(
             @Nullable Long fingerprint,

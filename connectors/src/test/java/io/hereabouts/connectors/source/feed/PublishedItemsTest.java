@@ -36,8 +36,8 @@ class PublishedItemsTest {
 
     @Test
     void shouldPublishAnItemWhenItsFieldsItsPositionOrItsOwnTimeChange() throws Exception {
-        poll(
-                "{id: 1, load: 1}, {id: 2, lon: 8, lat: 49}, {id: 3, t: 1800000000}, {id: 4, x: 1}, {id: 5, t: 1800000000}");
+        poll("{id: 1, load: 1}, {id: 2, lon: 8, lat: 49}, {id: 3, t: 1800000000}, {id: 4, x: 1},"
+                + " {id: 5, t: 1800000000}");
         now += 30_000;
 
         Changes changes = poll("{id: 1, load: 2}, {id: 2, lon: 8, lat: 50}, {id: 3, t: 1800000030}, {id: 4, x: 2},"

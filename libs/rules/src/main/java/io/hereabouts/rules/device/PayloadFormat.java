@@ -53,8 +53,8 @@ interface PayloadFormat {
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
             case "senml" -> new SenmlFormat(named("json", maxTokens), named("cbor", maxTokens));
             default ->
-                throw new IllegalArgumentException(
-                        "expected json, cbor, gtfs-realtime, senml or {protobuf: {descriptor: <base64>, message: <name>}}");
+                throw new IllegalArgumentException("expected json, cbor, gtfs-realtime, senml or"
+                        + " {protobuf: {descriptor: <base64>, message: <name>}}");
         };
     }
 
