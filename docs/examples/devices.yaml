@@ -187,9 +187,13 @@ publish:
   - topic: '/gtfsrt/vp/#'
     format: gtfs-realtime
     each: /entity
-    when: has(item.vehicle)
-    to: 'readings/bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
-    entity: 'bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) ? item.vehicle.vehicle.id : item.id}'
+    when: has(item.vehicle) && !(has(item.is_deleted) && item.is_deleted)
+    to: >-
+      readings/bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) && item.vehicle.vehicle.id != ''
+      ? item.vehicle.vehicle.id : item.id}
+    entity: >-
+      bus/{has(item.vehicle.vehicle) && has(item.vehicle.vehicle.id) && item.vehicle.vehicle.id != ''
+      ? item.vehicle.vehicle.id : item.id}
     location: {lon: item.vehicle.position.longitude, lat: item.vehicle.position.latitude}
     time: >-
       has(item.vehicle.timestamp) && item.vehicle.timestamp > 0 ? item.vehicle.timestamp : payload.header.timestamp
@@ -206,7 +210,7 @@ publish:
     each: /data/stations
     to: 'readings/station/{item.station_id}'
     entity: 'station/{item.station_id}'
-    time: /last_updated
+    time: 'has(payload.last_updated) ? payload.last_updated : arrival'
     fields:
       bikes: 'has(item.num_bikes_available) ? item.num_bikes_available : item.num_vehicles_available'
       docks: item.num_docks_available

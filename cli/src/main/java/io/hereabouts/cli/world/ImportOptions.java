@@ -184,6 +184,12 @@ final class ImportOptions {
                 Path file = isUrl ? downloads.fetch(source) : Path.of(source);
                 String fileName = isUrl ? Downloads.nameForGuess(source, file) : source;
                 ImportGuess guess = guess(file, fileName, given);
+                if (isUrl
+                        && !given.hasAny(ImportOption.ID_PREFIX)
+                        && "entity/".equals(guess.choices().values().get(ImportOption.ID_PREFIX))) {
+                    // All such imports would get the same ids, and replace each other's entities.
+                    throw new InputException("the URL does not say what its features are; give --category");
+                }
                 ImportRules rules = rules(guess.choices(), mapping);
                 if (rules.ids().numbered() && !numberedPrefixes.add(rules.ids().prefix())) {
                     throw new InputException(

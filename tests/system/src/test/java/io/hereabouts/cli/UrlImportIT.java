@@ -95,7 +95,7 @@ class UrlImportIT {
 
         assertThat(named.out()).contains("with the id mill/1");
         assertThat(named.err()).contains("choose one with --id. The columns are: insee, nom.");
-        assertThat(secret.out()).contains("with the id entity/1");
+        assertThat(secret.err()).contains("give --category");
         assertThat(wrong.err()).contains("its properties are: insee, nom");
     }
 
@@ -140,7 +140,8 @@ class UrlImportIT {
         String good = serve("good.csv", "id,lon,lat\ngood,13.4,52.5\n");
         String before = world("list", "--json").out();
 
-        CommandResult imported = world("import", good, serve(KEY, status, body.getBytes(UTF_8), missingBytes));
+        CommandResult imported =
+                world("import", good, serve(KEY, status, body.getBytes(UTF_8), missingBytes), "--category", "good");
 
         assertThat(imported.code()).isNotZero();
         assertThat(imported.err()).contains("127.0.0.1", error);
@@ -176,7 +177,15 @@ class UrlImportIT {
         });
 
         CommandResult checked = CommandResult.of(
-                new StringWriter(), err, "world", "validate", url, "--header-file", headers.toString());
+                new StringWriter(),
+                err,
+                "world",
+                "validate",
+                url,
+                "--category",
+                "mill",
+                "--header-file",
+                headers.toString());
 
         assertThat(checked.out()).as(checked.err()).contains("1 good, 0 bad");
     }

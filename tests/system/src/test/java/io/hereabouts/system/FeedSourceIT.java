@@ -205,7 +205,9 @@ class FeedSourceIT {
                 .as("a0 and its removal")
                 .map(String::isEmpty)
                 .containsExactly(false, true);
-        assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds())).hasSize(3);
+        assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds()))
+                .as("three items and the owner record")
+                .hasSize(4);
     }
 
     @Test
@@ -232,6 +234,20 @@ class FeedSourceIT {
                         .descendants()
                         .map(process -> process.info().commandLine().orElse("")))
                 .noneMatch(line -> line.contains(FeedServer.KEY));
+    }
+
+    @Test
+    void shouldStopWhenAnotherSourceWithItsIdHasStarted() throws Exception {
+        server.serve(scooters("a", 2));
+        ChildProcess first = ready(source());
+
+        ChildProcess second = ready(source());
+
+        assertThat(first.awaitExit(TIMEOUT)).isEqualTo(1);
+        assertThat(first.output()).contains("another source with the id test has taken over");
+        assertThat(second.output()).contains("listed 2, changed 0, removed 0");
+        assertThat(second.terminate(TIMEOUT)).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
+        assertThat(second.output()).doesNotContain("Exception");
     }
 
     @Test

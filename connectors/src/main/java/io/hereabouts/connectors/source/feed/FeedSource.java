@@ -152,7 +152,7 @@ final class FeedSource implements Connector {
     }
 
     /** Publishes what has changed or is due. Returns the time after which this must be repeated. */
-    private Duration publish(Poll poll) throws InterruptedException {
+    private Duration publish(Poll poll) throws ConnectorException, InterruptedException {
         long now = System.currentTimeMillis();
         try {
             Changes changes = writer.apply(poll.listing, poll.mapping, poll.time, now);
@@ -179,7 +179,10 @@ final class FeedSource implements Connector {
                 .accept(Timestamps.format(poll.time) + " listed " + listed() + ", changed "
                         + changes.changed().size() + ", removed "
                         + changes.removed().size() + ", bad " + listing.bad()
-                        + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")"));
+                        + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")")
+                        + schedule.longerTtl()
+                                .map(ttl -> "; the feed's ttl delays the next poll by " + ttl.toSeconds() + " s")
+                                .orElse(""));
     }
 
     private int listed() {

@@ -3,6 +3,7 @@ package io.hereabouts.connectors.source.feed;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RecordMapper;
@@ -39,6 +40,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,10 @@ import org.slf4j.LoggerFactory;
  * {@code feeds}. There, the key is the source's id, the topic name and the entity, separated by U+0000.
  *
  * <p>An item is stored as in doubt before it is published or removed, and as done afterwards. Wherever a source is
- * killed, its successor therefore knows every item that may exist, and repeats what may be missing. Not thread-safe.
+ * killed, its successor therefore knows every item that may exist, and repeats what may be missing.
+ *
+ * <p>Before its first change, a writer stores an <em>owner record</em>, whose key is only the id. A later owner record
+ * fences the writer, because two sources with one id would remove each other's items. Not thread-safe.
  */
 final class FeedWriter implements AutoCloseable {
 
@@ -60,7 +65,10 @@ final class FeedWriter implements AutoCloseable {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
-    private final String keyPrefix;
+    private static final long NOT_OWNER = Long.MAX_VALUE;
+
+    private final String id;
+    private final TopicReader reader;
     private final KafkaConnection kafka;
     private final String topic;
     private final KafkaPublications sinks;
@@ -70,28 +78,40 @@ final class FeedWriter implements AutoCloseable {
     /** The id of the source of each item that other sources have stored. The first listing is compared with them. */
     private final Map<RetainedKey, String> ofOthers = new HashMap<>();
 
+    private long ownerOffset = NOT_OWNER;
+    private boolean isFenced;
     private @Nullable Producer<byte[], byte[]> producer;
     private @Nullable PublicationSink sink;
 
     /** Blocks until it has read which items the source with this id has published. */
     FeedWriter(String id, StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
-        this.keyPrefix = id + '\0';
+        this.id = id;
         this.kafka = Settings.kafka(settings);
         this.topic = topics.feeds();
         this.sinks = new KafkaPublications(settings, topics);
         this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
-        TopicReader.readAll(kafka, topic, this::restore);
+        this.reader = TopicReader.withoutWaiting(kafka);
+        try {
+            reader.assign(topic).readToEnd(this::restore);
+        } catch (RuntimeException e) {
+            reader.close();
+            throw e;
+        }
     }
 
     private void restore(ConsumerRecord<byte[], byte[]> record) {
-        String key = new String(record.key(), StandardCharsets.UTF_8);
-        int itemStart = key.indexOf('\0') + 1;
+        String[] key = new String(record.key(), StandardCharsets.UTF_8).split("\0", 2);
+        boolean isOwn = key[0].equals(id);
+        if (key.length == 1 || record.offset() > ownerOffset) {
+            isFenced |= isOwn && key.length == 1 && record.offset() > ownerOffset;
+            return;
+        }
         try {
-            RetainedKey item = RetainedKey.parse(key.substring(itemStart).getBytes(StandardCharsets.UTF_8));
-            if (key.startsWith(keyPrefix)) {
+            RetainedKey item = RetainedKey.parse(key[1].getBytes(StandardCharsets.UTF_8));
+            if (isOwn) {
                 published.put(item, record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
             } else {
-                ofOthers.compute(item, (same, id) -> record.value() == null ? null : key.substring(0, itemStart - 1));
+                ofOthers.compute(item, (same, other) -> record.value() == null ? null : key[0]);
             }
         } catch (UndecodableException | IOException e) {
             LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
@@ -107,11 +127,40 @@ final class FeedWriter implements AutoCloseable {
      *
      * @param polledAt when the feed has last confirmed the listing, in milliseconds since 1970
      * @throws SinkFailedException if Kafka has failed; the call can then be repeated, also with another listing
+     * @throws ConnectorException if another source with the same id has started
      */
     Changes apply(FeedListing listing, RowMapping mapping, long polledAt, long now)
-            throws SinkFailedException, InterruptedException {
-        warnOfOtherSources(listing);
-        Changes changes = published.changesTo(listing, now);
+            throws SinkFailedException, ConnectorException, InterruptedException {
+        try {
+            requireOwnership();
+            warnOfOtherSources(listing);
+            Changes changes = published.changesTo(listing, now);
+            write(changes, mapping, polledAt, now);
+            return changes;
+        } catch (InterruptException e) {
+            throw new InterruptedException(e.getMessage());
+        } catch (KafkaException | ExecutionException | IOException e) {
+            closeProducers();
+            throw new SinkFailedException("Failed to use Kafka topic " + topic + ": " + e.getMessage(), e);
+        } catch (SinkFailedException e) {
+            closeProducers();
+            throw e;
+        }
+    }
+
+    private void requireOwnership() throws ConnectorException, ExecutionException, InterruptedException {
+        if (ownerOffset == NOT_OWNER) {
+            ownerOffset = send(id, new byte[0]).get().offset();
+        }
+        reader.readToEnd(this::restore);
+        if (isFenced) {
+            throw new ConnectorException(
+                    "another source with the id " + id + " has taken over; to run both, give each" + " its own --id");
+        }
+    }
+
+    private void write(Changes changes, RowMapping mapping, long polledAt, long now)
+            throws SinkFailedException, IOException, ExecutionException, InterruptedException {
         Map<RetainedKey, @Nullable Entry> inDoubt = new HashMap<>();
         Map<RetainedKey, @Nullable Entry> done = new HashMap<>();
         changes.toPublish().forEach(item -> done.put(item.key(), Entry.of(item, now)));
@@ -121,24 +170,12 @@ final class FeedWriter implements AutoCloseable {
             inDoubt.put(key, last.inDoubt());
             done.put(key, null);
         });
-        if (done.isEmpty()) {
-            return changes;
-        }
-        try {
+        if (!done.isEmpty()) {
             inDoubt.forEach(published::put);
             store(inDoubt);
             publish(changes, mapping, polledAt, now);
             store(done);
             done.forEach(published::put);
-            return changes;
-        } catch (InterruptException e) {
-            throw new InterruptedException(e.getMessage());
-        } catch (KafkaException | ExecutionException | IOException e) {
-            close();
-            throw new SinkFailedException("Failed to write to Kafka topic " + topic + ": " + e.getMessage(), e);
-        } catch (SinkFailedException e) {
-            close();
-            throw e;
         }
     }
 
@@ -159,20 +196,21 @@ final class FeedWriter implements AutoCloseable {
 
     private void store(Map<RetainedKey, @Nullable Entry> entries)
             throws IOException, ExecutionException, InterruptedException {
-        if (producer == null) {
-            producer = new OrderedProducer(kafka.producer("hereabouts-source-feed"));
-        }
         List<Future<?>> writes = new ArrayList<>();
         for (Map.Entry<RetainedKey, @Nullable Entry> each : entries.entrySet()) {
-            String key = keyPrefix + new String(each.getKey().bytes(), StandardCharsets.UTF_8);
-            byte[] value = each.getValue() == null ? null : JSON.writeValueAsBytes(each.getValue());
-            Future<?> write =
-                    producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value));
-            writes.add(write);
+            String key = id + '\0' + new String(each.getKey().bytes(), StandardCharsets.UTF_8);
+            writes.add(send(key, each.getValue() == null ? null : JSON.writeValueAsBytes(each.getValue())));
         }
         for (Future<?> write : writes) {
             write.get();
         }
+    }
+
+    private Future<RecordMetadata> send(String key, byte @Nullable [] value) {
+        if (producer == null) {
+            producer = new OrderedProducer(kafka.producer("hereabouts-source-feed"));
+        }
+        return producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value));
     }
 
     private void publish(Changes changes, RowMapping mapping, long polledAt, long now)
@@ -213,9 +251,16 @@ final class FeedWriter implements AutoCloseable {
         return clearing.build();
     }
 
-    /** Closes the connections to Kafka. The next call of {@link #apply} opens new ones. */
     @Override
     public void close() {
+        // Kafka's clients do not close while the thread is interrupted.
+        Thread.interrupted();
+        try (reader) {
+            closeProducers();
+        }
+    }
+
+    private void closeProducers() {
         if (producer != null) {
             producer.close(Duration.ZERO);
             producer = null;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides how long a source waits between the end of one poll and the next poll. Not thread-safe. */
 final class PollSchedule {
@@ -46,6 +47,11 @@ final class PollSchedule {
             isGbfs = false;
         }
         ttl = Duration.ofSeconds(isGbfs && seconds != null ? Math.min(seconds, MAX_TTL.toSeconds()) : 0);
+    }
+
+    /** Returns the feed's {@code ttl}, if it is longer than the user's interval. */
+    Optional<Duration> longerTtl() {
+        return Optional.of(ttl).filter(asked -> asked.compareTo(every) > 0);
     }
 
     Duration afterSuccess() {

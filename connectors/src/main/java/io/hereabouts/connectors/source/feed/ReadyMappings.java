@@ -48,7 +48,8 @@ final class ReadyMappings {
             }
         }
         throw new ConnectorException("no ready rule fits the answer, so nothing was published. The ready rules read the"
-                + " stations and vehicles of GBFS, the vehicle positions of GTFS Realtime, and GeoJSON features. For"
+                + " station_status, free_bike_status and vehicle_status of GBFS,"
+                + " the vehicle positions of GTFS Realtime, and GeoJSON features. For"
                 + " another feed, give --mapping; see docs/guides/feeds.md. To load places, such as GBFS's"
                 + " station_information, use 'hereabouts world import'" + hints);
     }

@@ -14,7 +14,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,20 @@ class ReadyMappingsTest {
 
         assertThat(out.get(0)).startsWith("The ready rule 'GBFS 2 and 3");
         assertThat(out.get(out.size() - 1)).contains(" entity=" + sample);
+    }
+
+    @Test
+    void shouldDateStationsByThePollIfTheirFeedHasNoTime() throws Exception {
+        byte[] answer = "{\"data\": {\"stations\": [{\"station_id\": 7, \"num_bikes_available\": 4}]}}".getBytes(UTF_8);
+        RowMapping mapping = ReadyMappings.fitting(answer, 1_709_288_100_123L, out::add);
+        Set<Long> fingerprints = new HashSet<>();
+
+        for (long now : List.of(1_709_288_100_000L, 1_709_288_130_000L)) {
+            FeedListing.of(mapping, answer, now).items().values().forEach(item -> fingerprints.add(item.fingerprint()));
+        }
+
+        assertThat(out.get(out.size() - 1)).contains("time=2024-03-01T10:15:00");
+        assertThat(fingerprints).as("a new time of the poll is no change").hasSize(1);
     }
 
     @Test

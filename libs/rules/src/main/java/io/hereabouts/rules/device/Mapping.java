@@ -140,7 +140,7 @@ public final class Mapping {
 
     /** Parses a mapping like {@link #read}, for the answers of an HTTP feed, which may have 50,000 items. */
     public static Mapping readForFeed(StrictObject written) {
-        return read(written, Set.of(), MappingLimits.FEED);
+        return read(written, Set.of("arrival"), MappingLimits.FEED);
     }
 
     private static Mapping read(StrictObject written, Set<String> variables, MappingLimits limits) {

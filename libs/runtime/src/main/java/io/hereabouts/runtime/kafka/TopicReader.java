@@ -122,7 +122,7 @@ public final class TopicReader implements AutoCloseable {
 
     /** Reads the committed records of a Kafka topic once, from its beginning to its current end. */
     public static void readAll(KafkaConnection kafka, String topic, Consumer<ConsumerRecord<byte[], byte[]>> onRecord) {
-        try (TopicReader reader = oneOff(kafka)) {
+        try (TopicReader reader = withoutWaiting(kafka)) {
             reader.assign(topic).readToEnd(onRecord);
         }
     }
@@ -130,12 +130,13 @@ public final class TopicReader implements AutoCloseable {
     /** Reads the committed records of one partition once, from its beginning to its current end. */
     public static void read(
             KafkaConnection kafka, TopicPartition partition, Consumer<ConsumerRecord<byte[], byte[]>> onRecord) {
-        try (TopicReader reader = oneOff(kafka)) {
+        try (TopicReader reader = withoutWaiting(kafka)) {
             reader.assign(List.of(partition)).readToEnd(onRecord);
         }
     }
 
-    private static TopicReader oneOff(KafkaConnection kafka) {
+    /** Opens a reader of committed records for {@link #readToEnd}. Kafka does not hold its fetches for new records. */
+    public static TopicReader withoutWaiting(KafkaConnection kafka) {
         Map<String, Object> settings = kafka.committedConsumer("hereabouts-reader");
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ONE_OFF_FETCH_WAIT_MILLIS);
         return open(settings);
