@@ -26,7 +26,7 @@ import picocli.CommandLine.ParseResult;
 @Command(
         name = "source",
         description = {
-            "Polls an HTTP feed, or copies messages from another MQTT broker or from your Kafka topic.",
+            "Copies messages from an HTTP feed, an MQTT broker or Kafka.",
             "With an HTTP URL, the source publishes each item that is new or has changed, and removes each item that is"
                     + " no longer listed. Without --mapping, it tries the ready rules. Write a key as a variable of the"
                     + " environment, such as '?key=$${FEED_KEY}', so that it is not in the process list. See"

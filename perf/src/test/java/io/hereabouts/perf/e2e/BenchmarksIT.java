@@ -135,6 +135,13 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldMeasureAFeedAgainstAReplay() throws Exception {
+        Result result = Benchmarks.run("e2e feed --items 100 --rounds 1");
+
+        assertThat(result.invariants()).isNotEmpty().allMatch(each -> each.expected() == each.actual());
+    }
+
+    @Test
     void shouldResumeSessionsAfterARestart() throws Exception {
         Result result = Benchmarks.run("e2e restart --sessions 200");
 
