@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -127,7 +128,7 @@ final class FeedWriter implements AutoCloseable {
      *
      * @param polledAt when the feed has last confirmed the listing, in milliseconds since 1970
      * @throws SinkFailedException if Kafka has failed; the call can then be repeated, also with another listing
-     * @throws ConnectorException if another source with the same id has started
+     * @throws ConnectorException if another source with the same id has started, or Kafka has lost stored items
      */
     Changes apply(FeedListing listing, RowMapping mapping, long polledAt, long now)
             throws SinkFailedException, ConnectorException, InterruptedException {
@@ -139,6 +140,8 @@ final class FeedWriter implements AutoCloseable {
             return changes;
         } catch (InterruptException e) {
             throw new InterruptedException(e.getMessage());
+        } catch (OffsetOutOfRangeException e) {
+            throw new ConnectorException("Kafka has lost records of " + topic + "; start the source again");
         } catch (KafkaException | ExecutionException | IOException e) {
             closeProducers();
             throw new SinkFailedException("Failed to use Kafka topic " + topic + ": " + e.getMessage(), e);
@@ -155,7 +158,7 @@ final class FeedWriter implements AutoCloseable {
         reader.readToEnd(this::restore);
         if (isFenced) {
             throw new ConnectorException(
-                    "another source with the id " + id + " has taken over; to run both, give each" + " its own --id");
+                    "another source with the id " + id + " has taken over; to run both, give each its own --id");
         }
     }
 
