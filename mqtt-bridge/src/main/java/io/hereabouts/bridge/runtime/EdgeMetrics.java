@@ -99,7 +99,7 @@ public final class EdgeMetrics {
                         + " deep_topic_filter many_status_filters not_active resolver misspelled_property"
                         + " repeated_property geofence content_filter shared_around too_costly"
                         + " detect named_subscription suspended");
-        register("ignored", "reason", "undecodable fenced_owner no_subscription");
+        register("ignored", "reason", "undecodable fenced_owner no_subscription retained_full");
         register("leases.lost", "reason", "superseded expired");
         register("security.reloads", "outcome", "applied refused");
         register("devices.reloads", "outcome", "applied refused");
