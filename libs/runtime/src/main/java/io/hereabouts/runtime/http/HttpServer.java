@@ -38,6 +38,9 @@ public final class HttpServer implements AutoCloseable {
 
     private static final int MIN_THREADS = 4;
 
+    /** With a low {@code ulimit -n}, a connection for each thread would use up the reserve of file descriptors. */
+    private static final int MAX_WORKING_PER_WAITING = 6;
+
     /**
      * The rules for paths. They are lenient, because an entity id in a path may contain any character, and clients of a
      * schema registry send empty segments. That is safe, because no decoded path is used as a file name. Escapes such
@@ -87,7 +90,8 @@ public final class HttpServer implements AutoCloseable {
         var connector = new BoundedConnector(server, http, address.getHostString(), address.getPort());
         server.addConnector(connector);
         // Jetty can accept connections faster than the connector closes the waiting ones. This limit makes it wait.
-        server.addBean(new NetworkConnectionLimit(BoundedConnector.MAX_CONNECTIONS + limits.threads(), connector));
+        int working = Math.min(limits.threads(), MAX_WORKING_PER_WAITING * BoundedConnector.MAX_CONNECTIONS);
+        server.addBean(new NetworkConnectionLimit(BoundedConnector.MAX_CONNECTIONS + working, connector));
         connector.open();
         LifeCycle.start(server);
         return new HttpServer(server, connector.getLocalPort());
