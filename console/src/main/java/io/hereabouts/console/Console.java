@@ -15,6 +15,7 @@ import io.hereabouts.console.operations.RoutersApi;
 import io.hereabouts.console.rules.RulesApi;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.OverviewApi;
+import io.hereabouts.console.state.PastStates;
 import io.hereabouts.console.state.StateApi;
 import io.hereabouts.console.tiles.BackgroundApi;
 import io.hereabouts.console.tiles.TilesApi;
@@ -83,9 +84,10 @@ public final class Console implements AutoCloseable, HealthCheck {
                 LiveApi live = started.add(new LiveApi(config, logins, indexed));
                 live.addTo(routes);
                 Gauge.builder("hereabouts.console.clients", live::connections).register(metrics);
-                new StateApi(state, world, positions, config.descriptors()).addTo(routes);
+                PastStates past = new PastStates(history, state, world, config);
+                new StateApi(state, past, world, positions, config.descriptors()).addTo(routes);
                 new OgcApi(origins, indexed, state).addTo(routes);
-                new OverviewApi(state).addTo(routes);
+                new OverviewApi(state, past).addTo(routes);
                 new HistoryApi(history, state, world, config.descriptors()).addTo(routes);
 
                 started.add(new OperationsApi(config, world, positions)).addTo(routes);

@@ -12,6 +12,7 @@ import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.Table;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "hereabouts state van/7",
             "hereabouts state --near 13.4,52.5 --limit 3",
+            "hereabouts state --at 2024-03-04T09:10Z --max-age 300",
             "hereabouts state --prefix van/ --filter 'payload.speed > 50'"
         })
 public final class StateCommand implements Callable<Integer> {
@@ -65,6 +67,13 @@ public final class StateCommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "id of the entity to show")
     private @Nullable String entity;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "show the recorded state at this past time, such as 2024-03-04T09:00Z, or 2024-03-04T10:00 in"
+                    + " the local time zone; --max-age then counts from that time")
+    private @Nullable String at;
 
     @Option(
             names = "--within",
@@ -160,11 +169,21 @@ public final class StateCommand implements Callable<Integer> {
         if (history && !forget) {
             throw new InputException("--history needs --forget; to read the history, use 'hereabouts history'");
         }
+        if (at != null && forget) {
+            throw new InputException("give either --at or --forget; only the present state can be forgotten");
+        }
+        Map<String, String> time = at == null
+                ? Map.of()
+                : Map.of(
+                        "at",
+                        TimeRangeOptions.time("--at", at, ZoneId.systemDefault())
+                                .toString());
         if (entity != null && history) {
             return erase(entity);
         }
         if (entity != null) {
-            JsonNode feature = warn(console.send("GET", "/api/state/" + ConsoleClient.escaped(entity), ""));
+            String url = "/api/state/" + ConsoleClient.escaped(entity) + ConsoleClient.query(time);
+            JsonNode feature = warn(console.send("GET", url, ""));
             return forget
                     ? reportForgotten(forget(List.of(feature)))
                     : findings.report(feature, details(feature), true);
@@ -175,6 +194,7 @@ public final class StateCommand implements Callable<Integer> {
                     .path("forgotten")
                     .asInt());
         }
+        selection.putAll(time);
         return search(selection);
     }
 
@@ -229,11 +249,10 @@ public final class StateCommand implements Callable<Integer> {
         }
         ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
         collection.set("features", features);
-        collection.set("behind", page.path("behind"));
+        collection.setAll(((ObjectNode) page).deepCopy().retain("behind", "at", "since", "recording", "totals"));
         JsonNode totals = page.path("totals");
-        collection.set("totals", totals);
         List<String> lines = new ArrayList<>(count == 0 ? List.of() : table.lines());
-        lines.add(Plural.entities(count) + "; " + behind(page));
+        lines.add(Plural.entities(count) + "; " + timeliness(page));
         if (totals.path("silent").asInt() > 0 || totals.path("alarmed").asInt() > 0) {
             lines.add(texts(totals, "of all entities: %s silent, %s with a raised alarm", "silent", "alarmed"));
         }
@@ -286,7 +305,7 @@ public final class StateCommand implements Callable<Integer> {
                 feature.path("id").asText(),
                 place(feature.path("geometry")),
                 properties.path("eventTime").asText("-").replaceFirst("\\.\\d+", ""),
-                joined(properties.path("geofences").findValuesAsText("geofence").stream()),
+                at != null ? "?" : joined(properties.path("geofences").findValuesAsText("geofence").stream()),
                 joined(properties.path("silent").valueStream().map(JsonNode::asText)),
                 joined(properties.path("alarms").findValuesAsText("rule").stream()),
                 payload.length() > MAX_PAYLOAD_CHARACTERS
@@ -323,14 +342,15 @@ public final class StateCommand implements Callable<Integer> {
         for (JsonNode each : properties.path("geofences")) {
             table.row("geofence", texts(each, "%s of %s since %s", "geofence", "collection", "since"));
         }
+        Instant now = feature.has("at") ? Instant.parse(feature.path("at").asText()) : Instant.now();
         for (JsonNode each : properties.path("payloads")) {
             table.row("topic", texts(each, "%s at %s", "topic", "time"));
-            StateValues.addRows(table, each, Instant.now());
+            StateValues.addRows(table, each, now);
         }
         if (properties.path("payloads").isNull()) {
             table.row("values", "(not in the console's memory)");
         }
-        return table.row("state", behind(feature)).lines();
+        return table.row("state", timeliness(feature)).lines();
     }
 
     private static String texts(JsonNode object, String format, String... fields) {
@@ -352,7 +372,10 @@ public final class StateCommand implements Callable<Integer> {
         return joined.isEmpty() ? "-" : joined;
     }
 
-    private static String behind(JsonNode answer) {
+    private static String timeliness(JsonNode answer) {
+        if (answer.has("at")) {
+            return texts(answer, "at %s, as recorded since %s", "at", "since");
+        }
         JsonNode records = answer.at("/behind/records");
         return records.isNumber()
                 ? Plural.of(records.asLong(), "record", "records") + " behind"

@@ -75,7 +75,7 @@ final class TimeRangeOptions {
         }
     }
 
-    private static Instant time(String option, String text, ZoneId zone) throws InputException {
+    static Instant time(String option, String text, ZoneId zone) throws InputException {
         try {
             return text.contains(":")
                     ? DateTimeFormatter.ISO_DATE_TIME.withZone(zone).parse(text.replace(' ', 'T'), Instant::from)

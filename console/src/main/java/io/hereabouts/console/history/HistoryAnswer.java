@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.RecordingStatus;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.ErrorCode;
@@ -90,7 +91,7 @@ final class HistoryAnswer {
      */
     void send(Coverage coverage, Pages pages) throws HistoryException, IOException {
         RecordingStatus recording = RecordingStatus.of(coverage, parameters.now());
-        warnings.addAll(recording.warnings(listing));
+        warnings.addAll(recording.warnings(listing != Listing.VISITS && listing != Listing.EVENTS));
         Pages.Items page = pages.read(parameters.text("after"), limit);
         if (page.list().isEmpty() && page.next() == null && !parameters.has("after")) {
             for (Hint hint : hints) {

@@ -9,7 +9,6 @@ import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.TimeFormat;
-import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import java.time.Duration;
@@ -66,12 +65,7 @@ record HistoryParameters(Map<String, String> values, Instant now) {
     }
 
     Optional<Instant> time(String name) {
-        return read(
-                name,
-                text -> Instant.ofEpochMilli(Timestamps.parse(text)
-                        .orElseThrow(() -> new IllegalArgumentException("is '" + text
-                                + "', expected a time with an offset, such as 2024-03-04T09:00:00Z"
-                                + (text.contains(" ") ? "; in a URL, write + as %2B" : "")))));
+        return read(name, QueryParser::time);
     }
 
     /** Returns the range of {@code from} and {@code to}, which by default ends now and lasts 24 hours. */

@@ -2,13 +2,9 @@ package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.console.http.Request;
-import io.hereabouts.model.cost.TooComplexException;
-import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -34,15 +30,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The console's in-memory copy of the latest state of all entities. It answers queries as GeoJSON, and can ask the
- * tracker to delete the state of entities. The returned JSON trees contain JTS geometries. Thread-safe.
+ * The console's in-memory copy of the latest state of all entities. It can also ask the tracker to delete the
+ * state of entities. Thread-safe.
  *
  * <p>The state is loaded from Kafka in the background. An answer would omit entities before loading is complete, so a
  * query waits for up to five seconds, and then fails with an {@link HttpStatusException} with status 503.
@@ -52,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class LatestState implements AutoCloseable {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(10);
 
     /** The uncommitted publications that busy trackers can have although they keep up. */
@@ -60,10 +52,7 @@ public final class LatestState implements AutoCloseable {
 
     private static final String NO_TRACKER =
             "no tracker is running, so the state is not updated; start one with 'hereabouts tracker'";
-    private static final String NO_MEMORY =
-            ", which do not fit into memory; give the console a larger heap (-Xmx, or console.state-bytes)";
     private static final String FAR_BEHIND = "the trackers are over " + MAX_NORMAL_LAG + " publications behind";
-    private static final String NO_WORLD = "categories and fixed places may be missing or outdated: ";
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
@@ -112,73 +101,21 @@ public final class LatestState implements AutoCloseable {
         return state;
     }
 
-    /**
-     * Returns the state of one entity as a Feature.
-     *
-     * @throws HttpStatusException 401 or 403 if the caller may not read the entity, 404 if it has no state
-     */
-    public ObjectNode feature(Caller caller, EntityId id) throws InterruptedException {
-        caller.requireStateOf(id);
+    /** Returns the present state for one request, with warnings if that state may be outdated. */
+    StateView view(Caller caller) throws InterruptedException {
+        awaitLoaded();
         List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(caller, warnings);
-        StateRow entity = rows(caller).get(id.value()).orElse(null);
-        if (entity == null) {
-            warnings.add(0, "entity '" + id + "' has no state");
-            throw new HttpStatusException(404, String.join("; ", warnings));
+        if (rows(caller).isIncomplete()) {
+            warnings.add("the state omits entities of the users who have the most" + StateView.NO_MEMORY
+                    + ", and restart it");
         }
-        try {
-            entity = join.joined(entity);
-        } catch (WorldUnavailableException e) {
-            warnings.add(NO_WORLD + e.getMessage());
-        }
-        return complete(StateFeatures.of(entity, OptionalDouble.empty()), behind, warnings);
+        ObjectNode members = JsonNodeFactory.instance.objectNode();
+        members.set("behind", behind(caller, warnings));
+        return new StateView(rows(caller), join, members, warnings);
     }
 
-    /**
-     * Returns one page of the entities that a query selects, as a FeatureCollection.
-     *
-     * @param descriptor the neighborhood to search in, if any
-     * @throws HttpStatusException in the same cases as {@link QueryParser#parse}, and 422 if the search makes no
-     *     progress in three seconds
-     */
-    public ObjectNode search(Caller caller, QueryParser parser, @Nullable NeighborhoodDescriptor descriptor)
-            throws UnresolvableException, WorldUnavailableException, InterruptedException {
-        StateQuery query = parser.parse(descriptor, Instant.now());
-        List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(caller, warnings);
-        joinWorld(warnings);
-        VisibleStates rows = rows(caller);
-        ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
-        StatePage page;
-        try {
-            page = query.run(rows, deadline("narrow the query with within or bbox"), collection.putArray("features"));
-        } catch (TooComplexException e) {
-            throw new HttpStatusException(422, String.valueOf(e.getMessage()));
-        }
-        warnings.addAll(parser.warnings(query, page));
-        int evicted = query.selection().filter() == null ? 0 : rows.evicted();
-        if (evicted > 0) {
-            warnings.add("the filter did not see the payloads of " + evicted + " entities" + NO_MEMORY);
-        }
-        collection.set("totals", Request.JSON.valueToTree(rows.totals()));
-        collection.put("next", Objects.toString(page.next(), null));
-        return complete(collection, behind, warnings);
-    }
-
-    /** Returns the counts, the list and the markers of an overview. */
-    ObjectNode overview(Caller caller, Overview overview) throws InterruptedException {
-        List<String> warnings = new ArrayList<>();
-        ObjectNode behind = prepare(caller, warnings);
-        joinWorld(warnings);
-        try {
-            return complete(
-                    overview.answer(rows(caller), deadline("use /api/state, which returns pages")), behind, warnings);
-        } catch (TooComplexException e) {
-            throw new HttpStatusException(422, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private VisibleStates rows(Caller caller) {
+    /** Returns the rows that are loaded so far. */
+    VisibleStates rows(Caller caller) {
         return table.visibleIn(caller.state());
     }
 
@@ -211,26 +148,6 @@ public final class LatestState implements AutoCloseable {
         return entity == null ? List.of() : entity.payloads().read().orElse(List.of());
     }
 
-    private void joinWorld(List<String> warnings) throws InterruptedException {
-        try {
-            join.update();
-        } catch (WorldUnavailableException e) {
-            warnings.add(NO_WORLD + e.getMessage());
-        }
-    }
-
-    /**
-     * Waits until the state is loaded, and adds warnings if it may be outdated. Returns the member {@code behind} of a
-     * response: whether a tracker is running, and the number of records that the state does not reflect yet.
-     */
-    private ObjectNode prepare(Caller caller, List<String> warnings) throws InterruptedException {
-        awaitLoaded();
-        if (rows(caller).isIncomplete()) {
-            warnings.add("the state omits entities of the users who have the most" + NO_MEMORY + ", and restart it");
-        }
-        return behind(caller, warnings);
-    }
-
     private void awaitLoaded() throws InterruptedException {
         if (!follower.awaitLoaded(LOAD_TIMEOUT)) {
             throw new HttpStatusException(
@@ -250,6 +167,10 @@ public final class LatestState implements AutoCloseable {
                         + (status.areRunning() ? FAR_BEHIND : "no tracker is running"));
     }
 
+    /**
+     * Returns the member {@code behind} of a response: whether a tracker is running, and the number of records that the
+     * state does not reflect yet.
+     */
     private ObjectNode behind(Caller caller, List<String> warnings) throws InterruptedException {
         ObjectNode behind = JsonNodeFactory.instance.objectNode();
         Optional<ConsumerGroups.Trackers> status = trackers.status();
@@ -271,22 +192,6 @@ public final class LatestState implements AutoCloseable {
                 .put(
                         "records",
                         caller.state().isAll() ? Long.valueOf(status.get().lag() + follower.lag()) : null);
-    }
-
-    private static ObjectNode complete(ObjectNode answer, ObjectNode behind, List<String> warnings) {
-        answer.set("behind", behind);
-        warnings.forEach(answer.putArray("warnings")::add);
-        return answer;
-    }
-
-    private static WorkBudget deadline(String advice) {
-        long end = System.nanoTime() + SEARCH_TIMEOUT.toNanos();
-        return steps -> {
-            if (System.nanoTime() - end > 0) {
-                throw new TooComplexException(
-                        "Timed out after " + SEARCH_TIMEOUT.toSeconds() + " s searching the state; " + advice);
-            }
-        };
     }
 
     /** Returns a view of the state that reflects later changes. Reading its entities waits like a query. */

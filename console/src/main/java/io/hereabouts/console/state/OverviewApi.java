@@ -5,15 +5,19 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.security.Permission;
 import io.javalin.http.HandlerType;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /** The endpoint {@code /api/overview}, which the console's start view polls every second. Thread-safe. */
 public final class OverviewApi {
 
     private final LatestState state;
+    private final PastStates past;
 
     /**
      * Limits concurrent overviews, so that CPU time remains for an edge in the same process. Each overview scans the
@@ -21,8 +25,9 @@ public final class OverviewApi {
      */
     private final Shares scans = new Shares("overviews of the state", 4, Duration.ofSeconds(5));
 
-    public OverviewApi(LatestState state) {
+    public OverviewApi(LatestState state, PastStates past) {
         this.state = state;
+        this.past = past;
     }
 
     public void addTo(Routes routes) {
@@ -37,6 +42,10 @@ public final class OverviewApi {
                 bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
                 request.paging(),
                 request.caller().may(Permission.READ_WORLD));
-        return state.overview(request.caller(), overview);
+        Optional<Instant> at = PastStates.timeOf(request);
+        StateView view = at.isPresent()
+                ? past.view(request.caller(), at.get(), new EntityPattern("", /* prefix= */ true))
+                : state.view(request.caller());
+        return view.overview(overview);
     }
 }

@@ -3,8 +3,10 @@ package io.hereabouts.console.state;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.StatePage.Cursor;
+import io.hereabouts.history.Snapshot;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
@@ -12,6 +14,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -24,6 +27,7 @@ import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,9 +88,7 @@ public final class QueryParser {
         Location origin = read("near", QueryParser::location).orElse(null);
         Cursor after = read("after", Cursor::parse).orElse(Cursor.START);
         int limit = read("limit", text -> integer(text, 1, MAX_LIMIT)).orElse(DEFAULT_LIMIT);
-        long notBefore = read("max-age", text -> integer(text, 0, Integer.MAX_VALUE))
-                .map(seconds -> now.minusSeconds(seconds).toEpochMilli())
-                .orElse(Long.MIN_VALUE);
+        long notBefore = maxAge().map(age -> now.minus(age).toEpochMilli()).orElse(Long.MIN_VALUE);
         Category category = read("category", Category::of).orElse(null);
         StatusFilter status = new StatusFilter(flag("silent"), flag("alarmed"));
         EntityId inside = read("inside", EntityId::of).orElse(null);
@@ -115,6 +117,19 @@ public final class QueryParser {
                 origin,
                 after,
                 limit);
+    }
+
+    /** Returns the part of the history that the query needs at a past time. */
+    Snapshot.Selection selectionAt(Instant at) {
+        return new Snapshot.Selection(
+                at,
+                maxAge().orElse(null),
+                new EntityPattern(Request.mqttString("prefix", parameters.getOrDefault("prefix", "")), true),
+                read("inside", EntityId::of).orElse(null));
+    }
+
+    private Optional<Duration> maxAge() {
+        return read("max-age", text -> Duration.ofSeconds(integer(text, 0, Integer.MAX_VALUE)));
     }
 
     /**
@@ -247,5 +262,13 @@ public final class QueryParser {
             throw new IllegalArgumentException("is '" + text + "', expected a whole number from " + min + " to " + max);
         }
         return Integer.parseInt(text);
+    }
+
+    /** Parses a time with an offset, and throws an {@link IllegalArgumentException} for any other text. */
+    public static Instant time(String text) {
+        return Instant.ofEpochMilli(Timestamps.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("is '" + text
+                        + "', expected a time with an offset, such as 2024-03-04T09:00:00Z"
+                        + (text.contains(" ") ? "; in a URL, write + as %2B" : ""))));
     }
 }

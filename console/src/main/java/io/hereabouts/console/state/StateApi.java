@@ -3,24 +3,28 @@ package io.hereabouts.console.state;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.security.Audit;
+import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import io.javalin.http.HandlerType;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints under {@code /api/state}, which query and delete the latest state that the tracker has computed for
- * each entity. Thread-safe.
+ * each entity. With the parameter {@code at}, they query a past state. Thread-safe.
  */
 public final class StateApi {
 
@@ -29,6 +33,7 @@ public final class StateApi {
     private record Forget(@Nullable List<@Nullable String> entities, @Nullable String prefix, boolean history) {}
 
     private final LatestState state;
+    private final PastStates past;
     private final WorldModel world;
     private final PositionSource positions;
     private final DescriptorLimits limits;
@@ -47,8 +52,10 @@ public final class StateApi {
 
     private final Audit audit = new Audit(Clock.systemUTC());
 
-    public StateApi(LatestState state, WorldModel world, PositionSource positions, DescriptorLimits limits) {
+    public StateApi(
+            LatestState state, PastStates past, WorldModel world, PositionSource positions, DescriptorLimits limits) {
         this.state = state;
+        this.past = past;
         this.world = world;
         this.positions = positions;
         this.limits = limits;
@@ -65,11 +72,7 @@ public final class StateApi {
             return Routes.limited(searches, permitted -> search(permitted, true))
                     .answer(request);
         });
-        routes.add(
-                HandlerType.GET,
-                "/api/state/<id>",
-                Permission.READ_STATE,
-                Routes.limited(lookups, request -> state.feature(request.caller(), id(request))));
+        routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, Routes.limited(lookups, this::feature));
         routes.add(
                 HandlerType.DELETE,
                 "/api/state/<id>",
@@ -79,13 +82,33 @@ public final class StateApi {
     }
 
     private Object search(Request request, boolean hasDescriptor) throws Exception {
-        QueryParser parser = new QueryParser(request.parameters(), request.caller(), world, positions);
-        return state.search(
-                request.caller(),
-                parser,
+        Caller caller = request.caller();
+        Optional<Instant> at = PastStates.timeOf(request);
+        QueryParser parser = new QueryParser(
+                request.parameters(),
+                caller,
+                world,
+                at.map(time -> past.positions(caller, time)).orElse(positions));
+        StateQuery query = parser.parse(
                 hasDescriptor
                         ? new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES))
-                        : null);
+                        : null,
+                at.orElseGet(Instant::now));
+        StateView view = at.isPresent() ? past.view(caller, parser.selectionAt(at.get())) : state.view(caller);
+        return view.search(parser, query);
+    }
+
+    private Object feature(Request request) throws InterruptedException {
+        Caller caller = request.caller();
+        EntityId id = id(request);
+        caller.requireStateOf(id);
+        Optional<Instant> at = PastStates.timeOf(request);
+        if (at.isEmpty()) {
+            return state.view(caller).feature(id);
+        }
+        caller.requireHistoryOf(id);
+        return past.view(caller, at.get(), new EntityPattern(id.value(), /* prefix= */ false))
+                .feature(id);
     }
 
     private @Nullable Object forget(Request request) throws InterruptedException {

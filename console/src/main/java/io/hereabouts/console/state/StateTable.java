@@ -120,6 +120,11 @@ public final class StateTable implements StateFollower.Table {
         }
     }
 
+    /** Adds or replaces an entity that has no owner, without regard to the limit on memory. */
+    synchronized void put(String id, EntityState state) {
+        replace(byId.get(id), new StateRow(id, "", state, new LastPayloads(Framing.encode(state)), null, serial++));
+    }
+
     private StateRow decode(String id, byte[] value, String owner, @Nullable StateRow before)
             throws UndecodableException {
         EntityState state = Framing.decode(value, EntityState.class);

@@ -15,6 +15,7 @@ sealed interface Change {
      * A publication to store.
      *
      * @param hash the {@linkplain io.hereabouts.schemas.mqtt.Reading#identity identity} of the reading
+     * @param shape the same for two messages of an entity if the newer one hides the older one in the entity's state
      * @param json the payload if it is JSON
      * @param rawPayload any other payload
      */
@@ -24,6 +25,7 @@ sealed interface Change {
             String entity,
             Instant time,
             long hash,
+            int shape,
             long offset,
             Instant arrived,
             @Nullable Location location,
@@ -43,14 +45,15 @@ sealed interface Change {
                 "replayed",
                 "topic",
                 "payload",
-                "raw_payload");
+                "raw_payload",
+                "shape");
 
         /** Returns the values of {@link #COLUMNS}. */
         List<@Nullable Object> values() {
             Double lon = location == null ? null : location.lon();
             Double lat = location == null ? null : location.lat();
             return Arrays.asList(
-                    entity, time, hash, offset, arrived, lon, lat, segment.replayed(), topic, json, rawPayload);
+                    entity, time, hash, offset, arrived, lon, lat, segment.replayed(), topic, json, rawPayload, shape);
         }
 
         /** Returns the values that are the same in all duplicates of the publication. */
@@ -74,6 +77,9 @@ sealed interface Change {
             @Nullable Location location,
             @Nullable String json)
             implements Change {}
+
+    /** The end of an entity that its feed no longer lists. */
+    record Removal(String entity, Instant arrived) implements Change {}
 
     /**
      * A request to delete the history of one entity, or of all entities whose id begins with {@code id}.

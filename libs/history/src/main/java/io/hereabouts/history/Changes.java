@@ -24,7 +24,9 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.PublicationBytes;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.state.Values;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,9 @@ final class Changes {
                 // The results of aggregates are recorded from the publications, if a rule selects them.
                 return TrackerTopics.isAggregate(topic) ? null : event(record);
             }
+            if (topic.equals(TrackerTopics.FORGET)) {
+                return removal(record);
+            }
             List<HistoryRule> matching = new ArrayList<>(1);
             boolean isWanted = false;
             for (HistoryRule rule : source.rules()) {
@@ -101,20 +106,37 @@ final class Changes {
         byte[] payload = payloadOf(publication);
         String json = JsonPayloads.textOf(payload);
         Instant arrived = Instant.ofEpochMilli(record.timestamp());
+        // A will's location and a borrowed location are from another time, so they are not in the track.
+        Location location = WillHeader.isIn(record.headers()) || Fixes.isBorrowed(publication, names)
+                ? null
+                : locationOf(publication);
         return new Change.Message(
                 MessageSegment.Key.of(rules, arrived, !reading.isLive()),
                 entityOf(record),
                 timeOf(Timestamps.inRange(reading.time())),
                 reading.identity(),
+                shapeOf(publication, location != null),
                 record.offset(),
                 arrived,
-                // A will's location and a borrowed location are from another time, so they are not in the track.
-                WillHeader.isIn(record.headers()) || Fixes.isBorrowed(publication, names)
-                        ? null
-                        : locationOf(publication),
+                location,
                 publication.getTopic(),
                 json,
                 json == null ? payload : null);
+    }
+
+    /** The result of an aggregate is complete, so it hides the earlier results whatever their fields. */
+    private static int shapeOf(Publication publication, boolean hasFix) {
+        String topic = publication.getTopic();
+        ByteBuffer fields = TrackerTopics.isAggregate(topic) ? ByteBuffer.allocate(0) : publication.getPayload();
+        return 2 * Values.shapeOf(topic, fields) + (hasFix ? 1 : 0);
+    }
+
+    /** Returns null if a user has asked to forget the entity, because that request leaves the history as it is. */
+    private static @Nullable Change removal(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+        String reason = new String(payloadOf(Framing.decode(record.value(), Publication.class)), UTF_8);
+        return Keys.isEntity(record.key()) && reason.equals(TrackerTopics.REMOVED)
+                ? new Change.Removal(entityOf(record), Instant.ofEpochMilli(record.timestamp()))
+                : null;
     }
 
     private static Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {

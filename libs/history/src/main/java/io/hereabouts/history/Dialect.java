@@ -50,6 +50,9 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     void dropSegment(Sql sql, String table) throws SQLException;
 
+    /** Returns the name of the hidden column by which a row is found at once, within one statement. */
+    String rowId();
+
     /** Returns a statement that deletes {@code limit} rows that satisfy a condition, or all if there are fewer. */
     String deleteAtMost(int limit, String table, String condition);
 

@@ -4,10 +4,12 @@ import static io.hereabouts.history.SeriesKind.LEVEL;
 import static io.hereabouts.history.SeriesKind.SAMPLE;
 import static java.util.Objects.requireNonNull;
 
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.EntityState;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,6 +24,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -167,6 +170,17 @@ public final class HistoryQueries {
         });
     }
 
+    /**
+     * Computes the state that entities had at a past time, and passes it to a consumer, in no order. The consumer can
+     * get an entity again if a segment expires during the query.
+     *
+     * @throws TooComplexException before any message is read, if the history has too many selected entities
+     */
+    public Snapshot snapshot(Snapshot.Selection selection, Instant now, BiConsumer<String, EntityState> states)
+            throws HistoryException {
+        return database.read(sql -> new SnapshotSearch(sql, scope, selection).run(now, states));
+    }
+
     static String bounded(String column) {
         return "CASE WHEN octet_length(" + column + ") <= " + MAX_PAYLOAD_BYTES + " THEN " + column + " END";
     }
@@ -206,7 +220,7 @@ public final class HistoryQueries {
      * deadline also bounds the cost of the measure's filter, because the deadline is checked before each message.
      *
      * @param now the time beyond which no level holds
-     * @throws io.hereabouts.model.cost.TooComplexException if a level or a counter has too many values
+     * @throws TooComplexException if a level or a counter has too many values
      */
     public Series series(MessageSelection messages, Measure measure, Steps steps, Instant now) throws HistoryException {
         SeriesKind kind = measure.kind();

@@ -16,11 +16,18 @@ import java.util.stream.Collectors;
  * A table of messages that expire together, because they arrived on the same day and match the same rules. Immutable.
  *
  * @param filters the topic filters that the messages have matched
+ * @param hasShapes whether the table has the columns {@code shape} and {@code removed}, which version 4.0.0 lacked
  * @param first the earliest event time in the table
  * @param last the latest event time in the table
  */
 record MessageSegment(
-        long id, List<TopicFilter> filters, boolean replayed, Instant first, Instant last, Instant lastArrived) {
+        long id,
+        List<TopicFilter> filters,
+        boolean replayed,
+        boolean hasShapes,
+        Instant first,
+        Instant last,
+        Instant lastArrived) {
 
     /**
      * Selects the segment of a message. Replayed messages have segments of their own, so that a segment of live
@@ -49,23 +56,25 @@ record MessageSegment(
 
         /** Returns a text that identifies the segment, and that orders segments by their day. */
         String name() {
-            return LocalDate.ofEpochDay(day) + (replayed ? " replayed " : " live ") + Sha256.shortHex(filters());
+            return LocalDate.ofEpochDay(day) + (replayed ? " replayed" : " live") + " with shapes "
+                    + Sha256.shortHex(filters());
         }
     }
 
     /** Returns the segments that may have messages with these event times, ordered by their earliest event time. */
     static List<MessageSegment> during(Sql sql, TimeRange range) throws SQLException {
         return sql.list(
-                new Select("id, topic_filters, replayed, first_time, last_time, last_arrived", "segments")
+                new Select("id, topic_filters, replayed, has_shapes, first_time, last_time, last_arrived", "segments")
                         .where("last_time >= ? AND first_time < ?", range.from(), range.to())
                         .then("ORDER BY first_time"),
                 row -> new MessageSegment(
                         row.getLong(1),
                         row.getString(2).lines().map(TopicFilter::parse).toList(),
                         row.getBoolean(3),
-                        sql.time(row, 4),
+                        row.getBoolean(4),
                         sql.time(row, 5),
-                        sql.time(row, 6)));
+                        sql.time(row, 6),
+                        sql.time(row, 7)));
     }
 
     static String table(long id) {

@@ -86,8 +86,8 @@ final class MessageTables {
             return existing.get(0);
         }
         int inserted = sql.update(
-                "INSERT INTO segments (name, topic_filters, replayed, first_time, last_time, last_arrived)"
-                        + " VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+                "INSERT INTO segments (name, topic_filters, replayed, first_time, last_time, last_arrived, has_shapes)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, true) ON CONFLICT DO NOTHING",
                 key.name(),
                 key.filters(),
                 key.replayed(),
@@ -96,9 +96,26 @@ final class MessageTables {
                 any.arrived());
         long id = sql.list(find, row -> row.getLong(1)).get(0);
         if (inserted > 0) {
-            sql.dialect().createSegment(sql, MessageSegment.table(id));
+            String table = MessageSegment.table(id);
+            sql.dialect().createSegment(sql, table);
+            sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, time)".formatted(table));
         }
         return id;
+    }
+
+    /** Notes the time of each removal in the entity's last message of each live segment, with which it expires. */
+    static void markRemoved(Sql sql, List<Change.Removal> removals) throws SQLException {
+        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+            if (segment.hasShapes() && !segment.replayed()) {
+                sql.batch(
+                        """
+                        UPDATE %1$s SET removed = ? WHERE entity = ? AND removed IS NULL
+                        AND time = (SELECT max(time) FROM %1$s WHERE entity = ? AND arrived <= ?)"""
+                                .formatted(segment.table()),
+                        removals,
+                        each -> List.of(each.arrived(), each.entity(), each.entity(), each.arrived()));
+            }
+        }
     }
 
     /** Deletes the duplicates of these messages from a segment. */

@@ -138,8 +138,14 @@ final class PostgisDialect implements Dialect {
 
     @Override
     public void createSegment(Sql sql, String table) throws SQLException {
-        sql.update("CREATE TABLE " + table + " (PRIMARY KEY (entity, time, hash)) INHERITS (messages)");
+        sql.update("CREATE TABLE " + table + " (shape integer, removed timestamptz, PRIMARY KEY (entity, time, hash))"
+                + " INHERITS (messages)");
         sql.update("CREATE INDEX ON " + table + " USING brin (time)");
+    }
+
+    @Override
+    public String rowId() {
+        return "ctid";
     }
 
     @Override
@@ -199,6 +205,9 @@ final class PostgisDialect implements Dialect {
             out.writeInt(COPY_NULL);
         } else if (value instanceof Long number) {
             writeLong(out, number);
+        } else if (value instanceof Integer number) {
+            out.writeInt(Integer.BYTES);
+            out.writeInt(number);
         } else if (value instanceof Double number) {
             writeLong(out, Double.doubleToLongBits(number));
         } else if (value instanceof Instant time) {

@@ -17,7 +17,13 @@ final class Select {
     private String conjunction = " WHERE ";
 
     Select(String columns, String table) {
-        this.text = new StringBuilder("SELECT " + columns + " FROM " + table);
+        this(columns, table, List.of());
+    }
+
+    /** Begins a query of a join or a subquery that has parameters of its own. */
+    Select(String columns, String from, List<?> values) {
+        this.text = new StringBuilder("SELECT " + columns + " FROM " + from);
+        parameters.addAll(values);
     }
 
     Select where(String condition, Object... values) {

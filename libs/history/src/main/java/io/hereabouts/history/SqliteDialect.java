@@ -143,7 +143,12 @@ final class SqliteDialect implements Dialect {
     public void createSegment(Sql sql, String table) throws SQLException {
         sql.update("CREATE TABLE " + table + " (entity text, time integer, hash integer, kafka_offset integer,"
                 + " arrived integer, lon real, lat real, replayed integer, topic text, payload text, raw_payload blob,"
-                + " UNIQUE (entity, time, hash))");
+                + " shape integer, removed integer, UNIQUE (entity, time, hash))");
+    }
+
+    @Override
+    public String rowId() {
+        return "rowid";
     }
 
     @Override
@@ -177,7 +182,7 @@ final class SqliteDialect implements Dialect {
                 });
     }
 
-    /** Lists the entities by jumping through the segment's only index, which is cheaper than a second index. */
+    /** Lists the entities by jumping through an index, which is cheaper than a further index by time. */
     @Override
     public String anyEntity(String table) {
         return """

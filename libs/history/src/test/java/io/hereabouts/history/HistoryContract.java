@@ -14,8 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.common.collect.Maps;
 import io.hereabouts.history.HistoryException.Reason;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
@@ -26,6 +28,7 @@ import io.hereabouts.history.Series.CounterStep;
 import io.hereabouts.history.Series.LevelStep;
 import io.hereabouts.history.Series.SampleStep;
 import io.hereabouts.history.Series.Step;
+import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
@@ -33,8 +36,11 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
@@ -42,7 +48,10 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -55,7 +64,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -594,9 +605,240 @@ abstract class HistoryContract {
                 .isTrue();
     }
 
+    @Test
+    void shouldGiveThePastStateThatAllMessagesAddUpTo() throws Exception {
+        record Sent(String entity, Instant time, Publication publication) {}
+        List<String> payloads = List.of("{}", "{\"a\":%d}", "{\"b\":%d}", "{\"b\":%d,\"c\":1}", "{\"a\":null}");
+        Random random = new Random(23);
+        List<Sent> sent = new ArrayList<>();
+        Partition log = new Partition();
+        for (int i = 0; i < 3_000; i++) {
+            // Messages are up to three hours late, and many have the same time.
+            boolean isObject = random.nextInt(50) > 0;
+            Instant time =
+                    NOON.plusSeconds(600L * (i / 10 - random.nextInt(18))).plusMillis(isObject ? 0 : 1);
+            String payload = isObject ? payloads.get(random.nextInt(5)).formatted(i) : "off";
+            Publication publication = fix("fleet/" + random.nextInt(2), time, i / 100.0, payload);
+            if (random.nextInt(9) > 0) {
+                publication.put("location", null);
+            }
+            sent.add(new Sent("van/" + random.nextInt(6), time, publication));
+            log.add(NOON.plusSeconds(60L * i + 1), sent.get(i).entity, publication);
+        }
+        log.recordWith(FLEET);
+
+        for (int round = 0; round < 20; round++) {
+            Instant at = sent.get(random.nextInt(sent.size())).time;
+            Map<String, Values> values = new TreeMap<>();
+            Map<String, Double> lons = new TreeMap<>();
+            sent.stream()
+                    .filter(each -> !each.time.isAfter(at) && !each.time.isBefore(at.minus(Duration.ofDays(1))))
+                    .sorted(Comparator.comparing(Sent::time))
+                    .forEachOrdered(each -> {
+                        Publication message = each.publication;
+                        Measured measured = new Measured(each.time.toEpochMilli(), 0);
+                        values.put(
+                                each.entity,
+                                values.getOrDefault(each.entity, Values.NONE)
+                                        .after(message.getTopic(), message.getPayload(), measured));
+                        if (message.getLocation() != null) {
+                            lons.put(each.entity, message.getLocation().getLon());
+                        }
+                    });
+
+            Map<String, EntityState> states = stateAt(at);
+            assertThat(Maps.transformValues(states, state -> fieldsOf(state.getPayloads())))
+                    .containsExactlyEntriesOf(Maps.transformValues(values, each -> fieldsOf(each.payloads())));
+            assertThat(Maps.transformValues(
+                            Maps.filterValues(states, state -> state.getFix() != null),
+                            state -> state.getFix().getLon()))
+                    .isEqualTo(lons);
+        }
+    }
+
+    @Test
+    void shouldKeepAPastReadingThroughAnyNumberOfHeartbeats() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"free\":400}"));
+        for (int second = 1; second <= 2_000; second++) {
+            Instant time = NOON.plusSeconds(second);
+            log.add(time, VAN, fix("fleet/7", time, 1, "{\"battery\":" + second + "}"));
+        }
+        log.recordWith(FLEET);
+
+        assertThat(valuesAt(NOON.minusMillis(1))).isEmpty();
+        assertThat(valuesAt(NOON)).containsExactly("{\"free\":400}");
+        assertThat(valuesAt(NOON.plusSeconds(1_900))).containsExactly("{\"free\":400,\"battery\":1900}");
+        assertThat(valuesAt(day(1).plusSeconds(1))).containsExactly("{\"battery\":2000}");
+        assertThat(valuesAt(day(2))).isEmpty();
+        assertThat(stateAt(queries, day(2), Duration.ofDays(2), null)).containsOnlyKeys(VAN);
+    }
+
+    @Test
+    void shouldUseAReplayInAPastStateOnlyIfNoLiveMessageIsRecentEnough() throws Exception {
+        Instant later = NOON.plusSeconds(600);
+        new Partition()
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"live\":1}"))
+                .add(day(1), VAN, Publications.replayed(fix("fleet/7", later, 2, "{\"log\":1}"), ""))
+                .recordWith(FLEET);
+
+        assertThat(valuesAt(later)).containsExactly("{\"live\":1}");
+        assertThat(stateAt(queries, later, Duration.ofSeconds(300), null).values())
+                .extracting(EntityState::getReplayed, state -> state.getFix().getLon())
+                .containsExactly(tuple(true, 2.0));
+    }
+
+    @Test
+    void shouldTakeTheLastResultOfAnAggregateAsComplete() throws Exception {
+        String topic = TrackerTopics.AGGREGATES + "flow/road/7";
+        new Partition()
+                .add(NOON, VAN, fix(topic, NOON, 1, "{\"speed\":40,\"reporting\":1}"))
+                .add(NOON.plusSeconds(1), VAN, fix(topic, NOON.plusSeconds(1), 1, "{\"reporting\":0}"))
+                .add(NOON.plusSeconds(2), VAN, fix(topic, NOON.plusSeconds(2), 1, ""))
+                .recordWith(rule(TrackerTopics.AGGREGATES + "#", 3));
+
+        assertThat(valuesAt(NOON.plusSeconds(1))).containsExactly("{\"reporting\":0}");
+        assertThat(stateAt(NOON.plusSeconds(2))).isEmpty();
+    }
+
+    @Test
+    void shouldOmitAnEntityFromPastStatesWhileItsFeedHasRemovedIt() throws Exception {
+        new Partition()
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "1"))
+                .add(NOON, "van/8", fix("fleet/8", NOON, 1, "1"))
+                .add(NOON.plusSeconds(10), VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
+                .add(NOON.plusSeconds(10), "van/8", fix(TrackerTopics.FORGET, NOON, 0, ""))
+                .add(NOON.plusSeconds(20), VAN, fix("fleet/7", NOON.plusSeconds(20), 2, "2"))
+                .recordWith(FLEET);
+
+        assertThat(stateAt(NOON.plusSeconds(9))).containsOnlyKeys(VAN, "van/8");
+        assertThat(stateAt(NOON.plusSeconds(10))).containsOnlyKeys("van/8");
+        assertThat(stateAt(NOON.plusSeconds(20))).containsOnlyKeys(VAN, "van/8");
+    }
+
+    @Test
+    void shouldGiveTheAlarmsSilencesAndVisitsOfAPastState() throws Exception {
+        Instant raised = NOON.minus(Duration.ofDays(40));
+        new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
+        Partition events = new Partition()
+                .add(NOON, VAN, alert("raised", "hot", raised))
+                .add(NOON, VAN, Publications.event(TrackerTopics.EVENTS, "enter", "site/1", raised, raised, ""));
+        for (int second = 1; second < 400; second++) {
+            events.add(NOON, VAN, alert(second % 2 == 1 ? "raised" : "cleared", "fast", NOON.plusSeconds(second)));
+        }
+        Instant left = NOON.plusSeconds(500);
+        events.add(NOON, VAN, alert("silent", "lost", left))
+                .add(NOON, VAN, Publications.event(TrackerTopics.EVENTS, "exit", "site/1", raised, left, ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(List.of(NOON.plusSeconds(300), NOON.plusSeconds(301), left))
+                .flatMap(at -> stateAt(queries, at, null, EntityId.of("site/1")).values())
+                .extracting(
+                        state -> state.getAlarms().stream()
+                                .map(StateAlarm::getRule)
+                                .sorted()
+                                .toList(),
+                        EntityState::getSilent,
+                        state -> state.getGeofences().size())
+                .containsExactly(
+                        tuple(List.of("hot"), List.of(), 1),
+                        tuple(List.of("fast", "hot"), List.of(), 1),
+                        tuple(List.of("fast", "hot"), List.of("lost"), 0));
+    }
+
+    @Test
+    void shouldReadTheNewestMessagesIfTopicNamesKeepChangingOrASegmentIsOfVersion4() throws Exception {
+        Partition log = new Partition();
+        for (int second = 0; second < 500; second++) {
+            Instant time = NOON.plusSeconds(second);
+            log.add(time, VAN, fix("fleet/" + second, time, second / 10.0, "{}"));
+            log.add(time, "van/8", fix("fleet/8", time, second / 10.0, "{}"));
+        }
+        log.recordWith(FLEET);
+        var selection = new Snapshot.Selection(NOON.plusSeconds(400), null, new EntityPattern("van/", true), null);
+
+        for (int incomplete = 1; incomplete <= 2; incomplete++) {
+            List<Double> lons = new ArrayList<>();
+            Snapshot snapshot = queries.snapshot(
+                    selection, day(1), (id, state) -> lons.add(state.getFix().getLon()));
+            assertThat(lons).containsExactly(40.0, 40.0);
+            assertThat(snapshot.incomplete()).isEqualTo(incomplete);
+            if (incomplete == 1) {
+                database.write(HistoryContract::downgradeSegments);
+            }
+        }
+    }
+
+    private static void downgradeSegments(Sql sql) throws SQLException {
+        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+            sql.update("DROP INDEX " + segment.table() + "_by_shape");
+            sql.update("ALTER TABLE " + segment.table() + " DROP COLUMN shape");
+            sql.update("ALTER TABLE " + segment.table() + " DROP COLUMN removed");
+        }
+        sql.update("UPDATE segments SET has_shapes = false");
+    }
+
+    @Test
+    void shouldRefuseASnapshotOfTooManyEntitiesBeforeReadingAny() throws Exception {
+        new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
+        database.write(sql -> sql.update(
+                """
+                WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
+                INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic)
+                SELECT 'bike/' || n, time, hash, 0, arrived, replayed, topic FROM numbers, %1$s"""
+                        .formatted(
+                                MessageSegment.during(sql, TimeRange.ALL).get(0).table()),
+                SnapshotSearch.MAX_ENTITIES));
+        var all = new Snapshot.Selection(NOON, null, new EntityPattern("", true), null);
+
+        assertThatThrownBy(() -> queries.snapshot(all, NOON, (id, state) -> fail("has read " + id)))
+                .isInstanceOf(TooComplexException.class)
+                .hasMessageContaining("prefix");
+        assertThat(stateAt(queries.limitedTo(EntityScope.of(List.of(EntityPattern.parse("van/*")))), NOON, null, null))
+                .containsOnlyKeys(VAN);
+    }
+
+    private static Publication alert(String kind, String rule, Instant time) {
+        String json = "{\"event\":\"%s\",\"rule\":\"%s\",\"time\":\"%s\"}".formatted(kind, rule, time);
+        return fix(TrackerTopics.EVENTS + rule + "/" + kind, time, 1, json);
+    }
+
+    private Map<String, EntityState> stateAt(Instant at) throws HistoryException {
+        return stateAt(queries, at, null, null);
+    }
+
+    private static Map<String, EntityState> stateAt(
+            HistoryQueries history, Instant at, @Nullable Duration maxAge, @Nullable EntityId inside)
+            throws HistoryException {
+        Map<String, EntityState> states = new TreeMap<>();
+        var unused = history.snapshot(
+                new Snapshot.Selection(at, maxAge, new EntityPattern("", true), inside), day(9), states::put);
+        return states;
+    }
+
+    private List<String> valuesAt(Instant at) throws HistoryException {
+        return stateAt(at).values().stream()
+                .flatMap(state -> state.getPayloads().stream())
+                .map(each -> UTF_8.decode(each.getPayload().duplicate()).toString())
+                .toList();
+    }
+
+    /** Describes values without the order of their fields, and without their times of arrival. */
+    private static Set<String> fieldsOf(List<StatePayload> payloads) {
+        Set<String> fields = new TreeSet<>();
+        for (StatePayload each : payloads) {
+            fields.add(each.getTopic() + " at " + each.getTime());
+            Stream.of(UTF_8.decode(each.getPayload().duplicate()).toString().split("[{,}]", -1))
+                    .forEach(field -> fields.add(each.getTopic() + " " + field));
+            each.getFieldTimes().stream()
+                    .filter(field -> field.getTime() < each.getTime())
+                    .forEach(field -> fields.add(each.getTopic() + " " + field.getName() + field.getTime()));
+        }
+        return fields;
+    }
+
     private static Change.Message messageAt(Instant time, boolean isReplayed) {
         MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), time, isReplayed);
-        return new Change.Message(segment, VAN, time, 0, 0, time, null, "fleet/7", "1", null);
+        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null);
     }
 
     @Test

@@ -70,6 +70,11 @@ final class FleetDay {
         return EntityId.of("van/" + random.nextInt(vehicles));
     }
 
+    /** Returns the time of one of the fixes that have been published. */
+    Instant randomTime() {
+        return DAY.from().plus(FIX_INTERVAL.multipliedBy(random.nextInt(publishedFixes)));
+    }
+
     /** Publishes until each vehicle has so many fixes. Returns the new rows in the text format of {@code COPY}. */
     byte[] publishUpTo(int fixes) throws SinkFailedException, InterruptedException {
         newRows = (long) (fixes - publishedFixes) * vehicles;
@@ -113,7 +118,20 @@ final class FleetDay {
                         null,
                         List.of(),
                         UTF_8.encode(payload)));
-        return Stream.of(entity, time, id, publishedFixes, time, at.getLon(), at.getLat(), false, topic, payload, "\\N")
+        return Stream.of(
+                        entity,
+                        time,
+                        id,
+                        publishedFixes,
+                        time,
+                        at.getLon(),
+                        at.getLat(),
+                        false,
+                        topic,
+                        payload,
+                        "\\N",
+                        1,
+                        "\\N")
                 .map(String::valueOf)
                 .collect(Collectors.joining("\t", "", "\n"));
     }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.Snapshot;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.KafkaCluster;
 import io.hereabouts.perf.harness.Measurement;
@@ -26,24 +28,25 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.postgresql.PGConnection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code perf history}, which measures the recorder and the query of a track in both databases. */
+/** The command {@code perf history}, which measures the recorder, a track and a snapshot in both databases. */
 @Command(
         name = "history",
         description = {
             "Measures how fast history is recorded and queried.",
             "One recorder stores a day of a fleet from Kafka. The baseline is a plain COPY of the same rows. The time"
-                    + " for one vehicle's track is then compared with that in a fleet of a hundredth of the size."
+                    + " for one vehicle's track is then compared with that in a fleet of a hundredth of the size, and"
+                    + " the time for a snapshot of the fleet with that in a hundredth of the history."
         },
         footer = "hereabouts perf history --vehicles 1000")
 public final class HistoryBenchmark extends Benchmark {
@@ -62,6 +65,7 @@ public final class HistoryBenchmark extends Benchmark {
     private int rounds = 10;
 
     private long incompleteTracks;
+    private long incompleteSnapshots;
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
@@ -72,14 +76,17 @@ public final class HistoryBenchmark extends Benchmark {
             KafkaConnection kafka =
                     KafkaConnection.to(requireNonNull(cluster.stackSettings().get("kafka.bootstrap-servers")));
             Fleet small = open(started, kafka, directory.resolve("small"), vehicles / 100);
-            var unused = small.day.publishUpTo(FleetDay.FIXES_PER_VEHICLE);
-            small.day.recordInto(small.postgis);
-            small.day.recordInto(small.sqlite);
+            small.record(FleetDay.FIXES_PER_VEHICLE);
+            Fleet recent = open(started, kafka, directory.resolve("recent"), vehicles);
+            recent.record(FleetDay.FIXES_PER_VEHICLE / 100);
             Fleet large = open(started, kafka, directory.resolve("large"), vehicles);
             measureRecording(large, result);
-            measureTracks("PostGIS", Fleet::postgis, large, small, result);
-            measureTracks("SQLite", Fleet::sqlite, large, small, result);
+            compare("track, PostGIS", fleet -> trackMillis(fleet.day, fleet.postgis), large, small, result);
+            compare("track, SQLite", fleet -> trackMillis(fleet.day, fleet.sqlite), large, small, result);
+            compare("snapshot, PostGIS", fleet -> snapshotMillis(fleet.day, fleet.postgis), large, recent, result);
+            compare("snapshot, SQLite", fleet -> snapshotMillis(fleet.day, fleet.sqlite), large, recent, result);
             result.invariant("incomplete tracks", 0, incompleteTracks);
+            result.invariant("incomplete snapshots", 0, incompleteSnapshots);
         } catch (IOException
                 | GeneralSecurityException
                 | ExecutionException
@@ -91,7 +98,18 @@ public final class HistoryBenchmark extends Benchmark {
         }
     }
 
-    private record Fleet(FleetDay day, TemporaryDatabase server, HistoryDatabase postgis, HistoryDatabase sqlite) {}
+    private record Fleet(FleetDay day, TemporaryDatabase server, HistoryDatabase postgis, HistoryDatabase sqlite) {
+
+        void record(int fixes) throws SinkFailedException, InterruptedException, TimeoutException {
+            var unused = day.publishUpTo(fixes);
+            day.recordInto(postgis);
+            day.recordInto(sqlite);
+        }
+    }
+
+    private interface TimedQuery {
+        double millis(Fleet fleet) throws HistoryException;
+    }
 
     private Fleet open(Started started, KafkaConnection kafka, Path directory, int size)
             throws MeasurementException, ExecutionException, InterruptedException {
@@ -137,23 +155,29 @@ public final class HistoryBenchmark extends Benchmark {
         }
     }
 
-    private void measureTracks(
-            String name, Function<Fleet, HistoryDatabase> database, Fleet large, Fleet small, Result.Builder result)
+    private void compare(String name, TimedQuery query, Fleet large, Fleet small, Result.Builder result)
             throws HistoryException {
-        progress.line("tracks in " + name);
+        progress.line(name);
         List<Double> inLarge = new ArrayList<>();
         List<Double> inSmall = new ArrayList<>();
         // The first half of the rounds is the warm-up.
         for (int round = 0; round < 2 * rounds; round++) {
-            inLarge.add(trackMillis(large.day, database.apply(large)));
-            inSmall.add(trackMillis(small.day, database.apply(small)));
+            inLarge.add(query.millis(large));
+            inSmall.add(query.millis(small));
         }
-        Measurement many =
-                new Measurement("track, " + name + ", large fleet", "ms", inLarge.subList(rounds, 2 * rounds));
-        Measurement few =
-                new Measurement("track, " + name + ", small fleet", "ms", inSmall.subList(rounds, 2 * rounds));
-        Measurement ratio = Measurement.ratio("track, " + name + ", large ÷ small", many, few);
-        result.figure(many).figure(few).figure(ratio);
+        Measurement many = new Measurement(name + ", large history", "ms", inLarge.subList(rounds, 2 * rounds));
+        Measurement few = new Measurement(name + ", small history", "ms", inSmall.subList(rounds, 2 * rounds));
+        result.figure(many).figure(few).figure(Measurement.ratio(name + ", large ÷ small", many, few));
+    }
+
+    private double snapshotMillis(FleetDay day, HistoryDatabase database) throws HistoryException {
+        var selection = new Snapshot.Selection(
+                day.randomTime(), /* maxAge= */ null, new EntityPattern("", /* prefix= */ true), /* inside= */ null);
+        List<String> found = new ArrayList<>();
+        long begin = System.nanoTime();
+        var unused = new HistoryQueries(database).snapshot(selection, Instant.now(), (id, state) -> found.add(id));
+        incompleteSnapshots += found.size() == vehicles ? 0 : 1;
+        return (System.nanoTime() - begin) / 1e6;
     }
 
     private double trackMillis(FleetDay day, HistoryDatabase database) throws HistoryException {

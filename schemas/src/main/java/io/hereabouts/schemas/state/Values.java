@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.state;
 
+import com.google.common.hash.Hashing;
 import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.mqtt.Reading;
@@ -71,6 +72,24 @@ public record Values(List<StatePayload> payloads) {
     /** Returns the values after a message that replaces the value of its topic name, whatever its time. */
     public Values replacedBy(String topic, ByteBuffer payload, Measured measured) {
         return with(whole(topic, payload.remaining() > MAX_VALUE_BYTES ? null : payload, measured));
+    }
+
+    /**
+     * Returns a hash of the topic name and the field names of a message. Of two messages with the same shape, the newer
+     * one hides the older one completely, so the last message of each shape is enough to compute the values.
+     */
+    public static int shapeOf(String topic, ByteBuffer payload) {
+        ObjectValue object = ObjectValue.of(whole(topic, payload, new Measured(0, 0)));
+        int names = object == null
+                ? -1
+                : object.fields().stream()
+                        .mapToInt(field -> hashOf(field.name()))
+                        .sum();
+        return 31 * hashOf(topic) + names;
+    }
+
+    private static int hashOf(String name) {
+        return Hashing.murmur3_32_fixed().hashUnencodedChars(name).asInt();
     }
 
     /** Returns a payload all of whose fields have the same time. */

@@ -87,7 +87,7 @@ class LimitedLoginIT {
 
     /**
      * The requests for each operation that alice may use: a path below {@code /api/}, and a body after a space. The
-     * text {@code DAY} stands for a time range.
+     * text {@code DAY} stands for a time range, and {@code PAST} for the time of the request as a past time.
      */
     private final String allRequests =
             """
@@ -116,6 +116,16 @@ class LimitedLoginIT {
             listStates state?within=AROUND%20(van/alice/1,5000)
             listStates state?within=AROUND%20(van/rival/named,5000)
             listStates state?filter=payload.rivalLoad%3E0
+            listStates state?PAST
+            listStates state?PAST&limit=1
+            listStates state?PAST&prefix=van/rival
+            listStates state?PAST&alarmed=true&inside=depot/1
+            listStates state?PAST&within=AROUND%20(van/alice/1,5000)
+            listStates state?PAST&within=AROUND%20(van/rival/named,5000)
+            listStatesInNeighborhood state?PAST AT_NAMED
+            getState state/van%2Falice%2F1?PAST
+            getState state/van%2Frival%2Fnamed?PAST
+            getOverview overview?PAST&bbox=13,52,14,53
             listStatesInNeighborhood state IN_DEPOT
             listStatesInNeighborhood state {'stages':[{'categories':['van']}]}
             listStatesInNeighborhood state AT_NAMED
@@ -230,6 +240,8 @@ class LimitedLoginIT {
 
         assertThat(walkAllOperations()).containsExactlyEntriesOf(alone);
         assertThat(alice.expect(200, "GET", "state", "").findValuesAsText("id")).containsExactly(OWN, "van/alice/2");
+        assertThat(alice.expect(200, "GET", "state?at=" + Instant.now(), "").findValuesAsText("id"))
+                .containsExactly(OWN, "van/alice/2");
         assertThat(alice.expect(200, "GET", "history/visits", "").findValuesAsText("entity"))
                 .containsExactlyInAnyOrder(OWN, "van/alice/2");
         assertThat(alice.expect(403, "GET", "state/van%2Frival%2F2", "").toString())
@@ -264,6 +276,13 @@ class LimitedLoginIT {
 
         assertThat(geofences(alice, "state/van%2Falice%2F1")).containsOnly("depot/1", "van/alice/2");
         assertThat(geofences(alice, "history/visits?entity=" + OWN)).containsOnly("depot/1", "van/alice/2");
+        assertThat(geofences(admin, "state/van%2Falice%2F1?at=" + Instant.now()))
+                .contains("van/rival/2");
+        assertThat(geofences(alice, "state/van%2Falice%2F1?at=" + Instant.now()))
+                .containsOnly("van/alice/2");
+        assertThat(alice.expect(200, "GET", "state?inside=van/rival/2&at=" + Instant.now(), "")
+                        .path("features"))
+                .isEmpty();
         assertThat(geofences(alice, "events?rule=too-close")).containsOnly("van/alice/2");
         assertThat(alice.expect(200, "GET", "state?inside=van/rival/2", "").path("features"))
                 .isEmpty();
@@ -329,6 +348,20 @@ class LimitedLoginIT {
             browser.press("#subscription", "Subscribe");
             browser.sees("#live-status", "Subscribed");
             browser.sees("#logout", "Log out");
+        }
+    }
+
+    @Test
+    void shouldShowThePastOnlyWithReadHistory() throws Exception {
+        writeSecurity(Files.readString(directory.resolve("security.yaml"))
+                .replace("[read-world, read-state, read-history]", "[read-state]"));
+        await().untilAsserted(() -> alice.expect(403, "GET", "world", ""));
+
+        for (String path : List.of("state", "overview", "state/van%2Falice%2F1")) {
+            alice.expect(200, "GET", path, "");
+            assertThat(alice.expect(403, "GET", path + "?at=" + Instant.now(), "")
+                            .toString())
+                    .contains("read-history");
         }
     }
 
@@ -425,10 +458,12 @@ class LimitedLoginIT {
 
     /** Returns the status and the body of an answer, without the members that depend on the time. */
     private String answer(String method, String path, String body) throws Exception {
-        HttpResponse<InputStream> response = alice.send(method, path, body);
+        HttpResponse<InputStream> response = alice.send(method, path.replace("PAST", "at=" + Instant.now()), body);
         String text = new String(response.body().readAllBytes(), UTF_8);
         if (text.startsWith("{") && JSON.readTree(text) instanceof ObjectNode json) {
-            text = json.remove(List.of("recording", "timeStamp")).toString();
+            text = json.remove(List.of("recording", "timeStamp", "at", "since"))
+                    .toString()
+                    .replaceAll("from \\S+Z to \\S+Z", "");
         }
         return response.statusCode() + " " + text;
     }

@@ -50,6 +50,16 @@ public final class EntityScope {
         return Collections.unmodifiableCollection(patterns.values());
     }
 
+    /** Returns patterns that match the ids which are in this scope and also match the given pattern. */
+    public List<EntityPattern> patternsWithin(EntityPattern given) {
+        Map.Entry<String, EntityPattern> wider = patterns.floorEntry(given.text());
+        return contains(given.text()) && (!given.prefix() || wider.getValue().prefix())
+                ? List.of(given)
+                : patterns.values().stream()
+                        .filter(each -> given.matches(each.text()))
+                        .toList();
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof EntityScope scope && patterns.equals(scope.patterns);

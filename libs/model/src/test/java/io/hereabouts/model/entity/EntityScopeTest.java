@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EntityScopeTest {
 
@@ -31,5 +34,16 @@ class EntityScopeTest {
 
     private String id() {
         return Integer.toString(random.nextInt(40), 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*, bus/7 van/a*", "van/*, van/a*", "van/a1*, van/a1*", "van/a1, van/a1", "bus/7*, bus/7", "van/, ''"})
+    void shouldIntersectWithAPattern(String given, String expected) {
+        EntityScope scope = EntityScope.of(List.of(EntityPattern.parse("bus/7"), EntityPattern.parse("van/a*")));
+
+        assertThat(scope.patternsWithin(EntityPattern.parse(given)).stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
     }
 }

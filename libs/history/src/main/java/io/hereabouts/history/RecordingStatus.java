@@ -1,7 +1,5 @@
-package io.hereabouts.console.history;
+package io.hereabouts.history;
 
-import io.hereabouts.history.Coverage;
-import io.hereabouts.history.TimeRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,23 +7,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The member {@code recording} of an answer, which says how complete the answer is; see {@link Coverage}. */
-record RecordingStatus(
+public record RecordingStatus(
         @Nullable Instant until, @Nullable Double lagSeconds, List<String> rules, List<TimeRange> notRecorded) {
 
     /** A recorder that keeps up is a few seconds behind. */
     private static final int NORMAL_LAG_SECONDS = 10;
 
-    static RecordingStatus of(Coverage coverage, Instant now) {
+    public static RecordingStatus of(Coverage coverage, Instant now) {
         Instant until = coverage.until();
         Double lag =
                 until == null ? null : Math.max(0, Duration.between(until, now).toMillis()) / 1_000.0;
         return new RecordingStatus(until, lag, coverage.rules(), coverage.notRecorded());
     }
 
-    /** Says in words why a list may be incomplete. */
-    List<String> warnings(Listing listing) {
+    /**
+     * Says in words why an answer may be incomplete.
+     *
+     * @param needsRule false for events and visits, which are always recorded
+     */
+    public List<String> warnings(boolean needsRule) {
         List<String> warnings = new ArrayList<>();
-        if (rules.isEmpty() && listing != Listing.VISITS && listing != Listing.EVENTS) {
+        if (rules.isEmpty() && needsRule) {
             warnings.add("no rule records these messages; add their topic filter to the rules under 'history'");
         } else if (lagSeconds == null) {
             warnings.add("the recorder has not begun yet; if this lasts, run 'hereabouts doctor'");

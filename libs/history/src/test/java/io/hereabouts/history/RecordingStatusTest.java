@@ -1,8 +1,7 @@
-package io.hereabouts.console.history;
+package io.hereabouts.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.history.Coverage;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,6 @@ class RecordingStatusTest {
 
     private static List<String> warnings(@Nullable Instant until) {
         return RecordingStatus.of(new Coverage(until, List.of("fleet"), List.of()), Instant.EPOCH)
-                .warnings(Listing.TRACK);
+                .warnings(/* needsRule= */ true);
     }
 }

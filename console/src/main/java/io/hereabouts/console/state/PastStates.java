@@ -1,0 +1,185 @@
+package io.hereabouts.console.state;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
+import io.hereabouts.cli.common.Plural;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.http.Request;
+import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.RecordingStatus;
+import io.hereabouts.history.Snapshot;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.event.MessageTime;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.security.HttpAuthenticator.Caller;
+import io.hereabouts.security.Permission;
+import io.hereabouts.world.PositionSource;
+import io.hereabouts.world.WorldModel;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of entities at past times, for the parameter {@code at}. A snapshot of the history is loaded into a
+ * {@link StateTable}, so that the same queries run on the past as on the present. A snapshot is kept for a few seconds,
+ * because the next page and the next view of the map need it again. Thread-safe.
+ */
+public final class PastStates {
+
+    private static final Duration KEEP = Duration.ofSeconds(3);
+
+    /** The number of present entities whose topic names are compared with the history rules. */
+    private static final int MAX_COMPARED = 10_000;
+
+    private record Key(EntityScope scope, Snapshot.Selection selection) {}
+
+    private record Loaded(StateTable table, WorldJoin join, Snapshot snapshot) {}
+
+    private final HistoryQueries history;
+    private final LatestState present;
+    private final WorldModel world;
+    private final Duration positionMaxAge;
+    private final long maxBytes;
+    private final Cache<Key, Loaded> recent;
+
+    /** Limits the snapshots that are loading, each of which takes a database connection and up to its limit of heap. */
+    private final Shares loading = new Shares("requests for a past state", 2, Duration.ofSeconds(15));
+
+    public PastStates(HistoryQueries history, LatestState present, WorldModel world, ConsoleConfig config) {
+        this.history = history;
+        this.present = present;
+        this.world = world;
+        this.positionMaxAge = config.positionMaxAge();
+        this.maxBytes = config.stateBytes() / 8;
+        this.recent = Caffeine.newBuilder()
+                .expireAfterWrite(KEEP)
+                .scheduler(Scheduler.systemScheduler())
+                .maximumWeight(maxBytes)
+                .<Key, Loaded>weigher((key, loaded) -> Ints.saturatedCast(loaded.table.bytes()))
+                .build();
+    }
+
+    /**
+     * Returns the parameter {@code at} of a request, or empty if the request asks for the present.
+     *
+     * @throws HttpStatusException 400 if the time is invalid or in the future; 401 or 403 without {@code read-history}
+     */
+    static Optional<Instant> timeOf(Request request) {
+        if (request.query("at").isEmpty()) {
+            return Optional.empty();
+        }
+        request.caller().require(Permission.READ_HISTORY);
+        Instant at = Request.parsed("at", () -> QueryParser.time(request.query("at")));
+        if (MessageTime.isAhead(at.toEpochMilli(), System.currentTimeMillis())) {
+            throw new HttpStatusException(400, "at: is " + at + ", which is in the future");
+        }
+        return Optional.of(at);
+    }
+
+    /** Returns the state of the entities that match a pattern. */
+    StateView view(Caller caller, Instant at, EntityPattern entities) {
+        return view(caller, new Snapshot.Selection(at, /* maxAge= */ null, entities, /* inside= */ null));
+    }
+
+    /**
+     * Returns the state of those selected entities of which the caller may read both the state and the history.
+     *
+     * @throws HttpStatusException 422 if the snapshot exceeds a limit, or 503 if the database is unavailable
+     */
+    StateView view(Caller caller, Snapshot.Selection selection) {
+        Loaded loaded = load(caller, selection);
+        VisibleStates rows = loaded.table.visibleIn(caller.state());
+        Instant since = selection.range().from();
+        RecordingStatus recording = RecordingStatus.of(loaded.snapshot.coverage(), Instant.now());
+        List<String> warnings = new ArrayList<>(recording.warnings(/* needsRule= */ true));
+        if (warnings.isEmpty() && Iterables.isEmpty(rows.rowsFrom(""))) {
+            warnings.add("no message was recorded from " + since + " to " + selection.at()
+                    + (selection.maxAge() == null ? "; a higher max-age looks further back" : " within max-age"));
+        }
+        if (!recording.rules().isEmpty()) {
+            unrecordedTopic(caller, selection.entities(), loaded.snapshot.topics())
+                    .ifPresent(topic -> warnings.add("no history rule records topic names such as '" + topic + "'"));
+        }
+        if (loaded.snapshot.incomplete() > 0) {
+            warnings.add("older values of " + Plural.entities(loaded.snapshot.incomplete()) + " may be missing, because"
+                    + " their topic names or fields keep changing, or because version 4.0.0 has recorded them");
+        }
+        ObjectNode members = JsonNodeFactory.instance
+                .objectNode()
+                .put("at", Timestamps.format(selection.at().toEpochMilli()))
+                .put("since", Timestamps.format(since.toEpochMilli()))
+                .putPOJO("recording", recording);
+        return new StateView(rows, loaded.join, members, warnings);
+    }
+
+    /** Returns the positions at a past time, for queries that follow an entity. */
+    PositionSource positions(Caller caller, Instant at) {
+        return entity -> {
+            caller.requireHistoryOf(entity);
+            EntityPattern only = new EntityPattern(entity.value(), /* prefix= */ false);
+            return load(caller, new Snapshot.Selection(at, positionMaxAge, only, /* inside= */ null))
+                    .table
+                    .visibleIn(caller.state())
+                    .get(entity.value())
+                    .filter(StateRow::hasFix)
+                    .map(StateRow::point);
+        };
+    }
+
+    /** Returns a topic name that the latest state has, but that the history lacks. */
+    private Optional<String> unrecordedTopic(Caller caller, EntityPattern entities, List<TopicFilter> recorded) {
+        return Streams.stream(present.rows(caller).rowsFrom(entities.text()).iterator())
+                .takeWhile(row -> entities.matches(row.id()))
+                .limit(MAX_COMPARED)
+                .flatMap(row -> row.payloads().read().orElse(List.of()).stream())
+                .map(StatePayload::getTopic)
+                .filter(topic -> recorded.stream().noneMatch(filter -> filter.matches(topic)))
+                .findFirst();
+    }
+
+    private Loaded load(Caller caller, Snapshot.Selection selection) {
+        Key key = new Key(caller.history(), selection);
+        Loaded loaded = recent.getIfPresent(key);
+        if (loaded == null) {
+            loaded = loading.call(caller.owner(), () -> read(key));
+            recent.put(key, loaded);
+        }
+        return loaded;
+    }
+
+    private Loaded read(Key key) {
+        StateTable table = new StateTable(Long.MAX_VALUE);
+        try {
+            Snapshot snapshot = history.limitedTo(key.scope).snapshot(key.selection, Instant.now(), (id, state) -> {
+                table.put(id, state);
+                if (table.bytes() > maxBytes) {
+                    throw new TooComplexException(
+                            "select fewer entities with prefix; the past state has values" + StateView.NO_MEMORY);
+                }
+            });
+            return new Loaded(table, new WorldJoin(world, table), snapshot);
+        } catch (TooComplexException e) {
+            throw new HttpStatusException(422, String.valueOf(e.getMessage()));
+        } catch (HistoryException e) {
+            throw e.reason() == HistoryException.Reason.TIMED_OUT
+                    ? new HttpStatusException(
+                            422, "reading the past state takes too long; select fewer entities with prefix")
+                    : new HttpStatusException(503, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.hereabouts.history;
+
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that the live messages, or the replayed messages, of one entity add up to. The order in which messages are
+ * added matters only if they have the same time. Not thread-safe.
+ */
+final class RecordedState {
+
+    private final boolean isReplayed;
+    private final List<StateGeofence> geofences = new ArrayList<>(0);
+    private final List<String> silent = new ArrayList<>(0);
+    private final List<StateAlarm> alarms = new ArrayList<>(0);
+    private Values values = Values.NONE;
+    private @Nullable StateFix fix;
+    private long lastHeard;
+    private long removed;
+
+    RecordedState(boolean isReplayed) {
+        this.isReplayed = isReplayed;
+    }
+
+    void addMessage(String topic, ByteBuffer payload, @Nullable Location location, Measured measured) {
+        lastHeard = Math.max(lastHeard, measured.arrival());
+        if (location != null && (fix == null || fix.getTime() <= measured.time())) {
+            fix = new StateFix(location.lon(), location.lat(), /* accuracy= */ 0f, measured.time());
+        }
+        StatePayload before = values.on(topic);
+        if (!TrackerTopics.isAggregate(topic)) {
+            values = values.after(topic, payload, measured);
+        } else if (before == null || before.getTime() <= measured.time()) {
+            values = values.replacedBy(topic, payload, measured);
+        }
+    }
+
+    /** Notes that a feed has removed the entity at a time, in epoch milliseconds. */
+    void addRemoval(long time) {
+        removed = Math.max(removed, time);
+    }
+
+    void addVisit(StateGeofence visit) {
+        geofences.add(visit);
+    }
+
+    void addSilence(String rule) {
+        silent.add(rule);
+    }
+
+    void addAlarm(StateAlarm alarm) {
+        alarms.add(alarm);
+    }
+
+    /** Returns whether the entity has a message, has not been removed since, and is not older than a time. */
+    boolean existsSince(long notBefore) {
+        Values current = currentValues();
+        return lastHeard > removed
+                && !current.payloads().isEmpty()
+                && Measured.ofEntity(fix, current, lastHeard).time() >= notBefore;
+    }
+
+    /** An empty result says that the aggregate has ended. */
+    private Values currentValues() {
+        return new Values(values.payloads().stream()
+                .filter(each -> !TrackerTopics.isAggregate(each.getTopic())
+                        || each.getPayload() == null
+                        || each.getPayload().hasRemaining())
+                .toList());
+    }
+
+    EntityState toRecord() {
+        return new EntityState(lastHeard, fix, isReplayed, currentValues().payloads(), geofences, silent, alarms);
+    }
+}

@@ -1,0 +1,311 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.collect.Iterables;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.StateGeofence;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
+import java.nio.ByteBuffer;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the state of entities at a past time, in one transaction. Not thread-safe.
+ *
+ * <p>A field keeps its value through any number of messages that lack it, so the last message is not enough, and all
+ * messages would be too many. The search therefore reads the last message of each {@linkplain Change.Message#shape
+ * shape}, which it finds by jumping through an index. Its cost depends on the entities and their shapes, and not on the
+ * number of their messages.
+ */
+final class SnapshotSearch {
+
+    /** The limit on the entities of a search, each of which counts once for each segment that has it. */
+    static final int MAX_ENTITIES = 250_000;
+
+    /** The limit on the shapes of one entity in one segment, and on the alarms of one entity. */
+    private static final int MAX_KINDS = 128;
+
+    /** The number of messages that are read in place of the shapes, if an entity has too many or a segment has none. */
+    private static final int NEWEST_MESSAGES = 32;
+
+    private static final int ENTITIES_PER_QUERY = 500;
+
+    /** Stands for a payload that is too large to read, so that the values omit it as the latest state does. */
+    private static final byte[] TOO_LARGE = new byte[Values.MAX_VALUE_BYTES + 1];
+
+    private static final String MESSAGE_COLUMNS = "entity, time, arrived, lon, lat, topic, "
+            + HistoryQueries.bounded("payload") + ", " + HistoryQueries.bounded("raw_payload");
+
+    /** The expression and the condition of the index {@code alert_events}. */
+    private static final String ALERT = "(rule || CASE WHEN replayed THEN '+' ELSE '#' END || coalesce(geofence, ''))";
+
+    private static final String IS_ALERT = "event IN ('raised', 'cleared', 'silent', 'resumed')";
+
+    private record Source(String entity, boolean isReplayed) {}
+
+    private final Sql sql;
+    private final EntityScope scope;
+    private final Snapshot.Selection selection;
+    private final TimeRange range;
+
+    /** The states of the entities that are being read. */
+    private final Map<Source, RecordedState> states = new HashMap<>();
+
+    private final Set<Source> incomplete = new HashSet<>();
+    private final LongSummaryStatistics replayedTimes = new LongSummaryStatistics();
+
+    SnapshotSearch(Sql sql, EntityScope scope, Snapshot.Selection selection) {
+        this.sql = sql;
+        this.scope = scope;
+        this.selection = selection;
+        this.range = selection.range();
+    }
+
+    Snapshot run(Instant now, BiConsumer<String, EntityState> consumer) throws SQLException {
+        Map<MessageSegment, Set<String>> plan = listEntities();
+        SortedSet<String> all = new TreeSet<>();
+        plan.values().forEach(all::addAll);
+        int incompleteEntities = 0;
+        for (List<String> some : Iterables.partition(all, ENTITIES_PER_QUERY)) {
+            for (Map.Entry<MessageSegment, Set<String>> segment : plan.entrySet()) {
+                readMessages(
+                        segment.getKey(),
+                        some.stream().filter(segment.getValue()::contains).toList());
+            }
+            readAlerts(some);
+            readVisits(some);
+            for (String entity : some) {
+                Source source = sourceOf(entity);
+                if (source != null) {
+                    consumer.accept(entity, state(source).toRecord());
+                    incompleteEntities += incomplete.contains(source) ? 1 : 0;
+                }
+            }
+            states.clear();
+            incomplete.clear();
+        }
+        List<Recording> recordings =
+                Recording.all(sql).stream().filter(each -> !each.isEvents()).toList();
+        List<TimeRange> replays = replayedTimes.getCount() == 0
+                ? List.of()
+                : List.of(new TimeRange(
+                        Instant.ofEpochMilli(replayedTimes.getMin()), Instant.ofEpochMilli(replayedTimes.getMax())));
+        return new Snapshot(
+                Coverage.load(sql, recordings, replays, range, now),
+                recordings.stream().map(Recording::filter).toList(),
+                incompleteEntities);
+    }
+
+    /** As in a series of levels, replayed messages count only if no live message is recent enough. */
+    private @Nullable Source sourceOf(String entity) {
+        Duration maxAge = selection.maxAge();
+        long notBefore = (maxAge == null ? range.from() : selection.at().minus(maxAge)).toEpochMilli();
+        return Stream.of(new Source(entity, /* isReplayed= */ false), new Source(entity, /* isReplayed= */ true))
+                .filter(source -> state(source).existsSince(notBefore))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private RecordedState state(Source source) {
+        return states.computeIfAbsent(source, absent -> new RecordedState(absent.isReplayed));
+    }
+
+    /** Returns the selected entities that each segment of the range has, without reading any message. */
+    private Map<MessageSegment, Set<String>> listEntities() throws SQLException {
+        Map<MessageSegment, Set<String>> plan = new LinkedHashMap<>();
+        int listed = 0;
+        for (MessageSegment segment : MessageSegment.during(sql, range)) {
+            Set<String> entities = new HashSet<>();
+            for (EntityPattern pattern : scope.patternsWithin(selection.entities())) {
+                entities.addAll(entitiesOf(segment, pattern, MAX_ENTITIES + 1 - listed - entities.size()));
+            }
+            listed += entities.size();
+            if (listed > MAX_ENTITIES) {
+                throw new TooComplexException("the history from " + range.from() + " to " + selection.at()
+                        + " has more than " + MAX_ENTITIES + " entities, if each counts once for each day;"
+                        + " select fewer with prefix, or give a lower max-age");
+            }
+            plan.put(segment, entities);
+        }
+        return plan;
+    }
+
+    private List<String> entitiesOf(MessageSegment segment, EntityPattern pattern, int limit) throws SQLException {
+        String listed =
+                """
+                (WITH RECURSIVE listed (id) AS (
+                    SELECT min(entity) FROM %1$s WHERE entity >= ?
+                    UNION ALL SELECT (SELECT min(entity) FROM %1$s WHERE entity > id) FROM listed WHERE id < ?)
+                SELECT id FROM listed WHERE id <= ? LIMIT %2$s) found"""
+                        .formatted(segment.table(), limit);
+        String last = Select.lastIdOf(pattern);
+        return sql.list(new Select("id", listed, List.of(pattern.text(), last, last)), row -> row.getString(1));
+    }
+
+    private void readMessages(MessageSegment segment, List<String> entities) throws SQLException {
+        Set<String> withoutShapes = new HashSet<>(segment.hasShapes() ? List.of() : entities);
+        if (segment.hasShapes() && !entities.isEmpty()) {
+            Kinds shapes = new Kinds(segment.table(), "shape", "true", "kafka_offset");
+            Select last = lastOfEach(shapes, MESSAGE_COLUMNS + ", removed, listed_id, number", entities, range.from());
+            sql.scan(last.then("ORDER BY kafka_offset"), row -> {
+                if (row.getString(1) != null) {
+                    addMessage(segment, row);
+                }
+                if (row.getInt(11) > MAX_KINDS) {
+                    withoutShapes.add(row.getString(10));
+                }
+                return true;
+            });
+        }
+        for (String entity : withoutShapes) {
+            readNewestMessages(segment, entity);
+        }
+    }
+
+    private void readNewestMessages(MessageSegment segment, String entity) throws SQLException {
+        Select newest = new Select(segment.hasShapes() ? "*" : "*, NULL AS removed", segment.table())
+                .where("entity = ?", entity)
+                .during(range)
+                .then("ORDER BY time DESC, kafka_offset DESC LIMIT " + NEWEST_MESSAGES);
+        Select oldestFirst = new Select(
+                        MESSAGE_COLUMNS + ", removed", "(" + newest.text() + ") newest", newest.parameters())
+                .then("ORDER BY kafka_offset");
+        if (sql.list(oldestFirst, row -> addMessage(segment, row)).size() == NEWEST_MESSAGES) {
+            incomplete.add(new Source(entity, segment.replayed()));
+        }
+    }
+
+    @CanIgnoreReturnValue
+    private RecordedState addMessage(MessageSegment segment, ResultSet row) throws SQLException {
+        RecordedState state = state(new Source(row.getString(1), segment.replayed()));
+        Measured measured =
+                new Measured(sql.time(row, 2).toEpochMilli(), sql.time(row, 3).toEpochMilli());
+        Location location = row.getObject(4) == null ? null : new Location(row.getDouble(4), row.getDouble(5));
+        String json = row.getString(7);
+        byte[] payload = json == null ? requireNonNullElse(row.getBytes(8), TOO_LARGE) : json.getBytes(UTF_8);
+        state.addMessage(row.getString(6), ByteBuffer.wrap(payload), location, measured);
+        Instant removed = sql.optionalTime(row, 9);
+        if (removed != null && removed.isBefore(range.to())) {
+            state.addRemoval(removed.toEpochMilli());
+        }
+        if (segment.replayed()) {
+            replayedTimes.accept(measured.time());
+        }
+        return state;
+    }
+
+    /** Adds the alarms and silences whose last event has begun them, however long ago. */
+    private void readAlerts(List<String> entities) throws SQLException {
+        Kinds alerts = new Kinds("events", ALERT, IS_ALERT, "id");
+        String columns = "entity, replayed, event, rule, geofence, coalesce(since, time)";
+        Select open = lastOfEach(alerts, columns, entities, TimeRange.ALL.from())
+                .where("event IN ('raised', 'silent')")
+                .atVisibleGeofence(scope);
+        sql.scan(open, row -> {
+            RecordedState state = state(new Source(row.getString(1), row.getBoolean(2)));
+            if (row.getString(3).equals("silent")) {
+                state.addSilence(row.getString(4));
+            } else {
+                state.addAlarm(new StateAlarm(
+                        row.getString(4), row.getString(5), sql.time(row, 6).toEpochMilli()));
+            }
+            return true;
+        });
+    }
+
+    /** Adds the last visit of each entity to the selected geofence, unless that visit had ended. */
+    private void readVisits(List<String> entities) throws SQLException {
+        EntityId geofence = selection.inside();
+        if (geofence == null) {
+            return;
+        }
+        for (String source : List.of("NOT replayed", "replayed")) {
+            String last =
+                    """
+                    (WITH listed (listed_id) AS (%s) SELECT * FROM listed) given JOIN visits ON visits.%2$s = (
+                        SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND entered <= ? AND %3$s
+                        ORDER BY entered DESC LIMIT 1)"""
+                            .formatted(valuesOf(entities), sql.dialect().rowId(), source);
+            List<Object> values = new ArrayList<>(entities);
+            Collections.addAll(values, geofence.value(), selection.at());
+            Select open = new Select("entity, replayed, collection, entered", last, values)
+                    .where("exited IS NULL OR exited > ?", selection.at())
+                    .atVisibleGeofence(scope);
+            sql.scan(open, row -> {
+                long entered = sql.time(row, 4).toEpochMilli();
+                state(new Source(row.getString(1), row.getBoolean(2)))
+                        .addVisit(new StateGeofence(row.getString(3), geofence.value(), entered, /* moving= */ false));
+                return true;
+            });
+        }
+    }
+
+    /**
+     * The kinds of rows in a table that has an index on the entity, the kind and the time.
+     *
+     * @param condition the condition of a partial index
+     * @param sequence the column that orders the rows of one time
+     */
+    private record Kinds(String table, String expression, String condition, String sequence) {}
+
+    /**
+     * Selects the last row of each kind for each entity, up to the time of the snapshot. The columns are null for a
+     * kind without such a row, except for {@code listed_id} and {@code number}, which counts the kinds of that entity.
+     */
+    private Select lastOfEach(Kinds kinds, String columns, List<String> entities, Instant from) {
+        String join =
+                """
+                (WITH RECURSIVE listed (listed_id) AS (%1$s), kinds (listed_id, kind, number) AS (
+                    SELECT listed_id, (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s ORDER BY 1 LIMIT 1), 1
+                    FROM listed
+                    UNION ALL SELECT listed_id,
+                        (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s > kind ORDER BY 1 LIMIT 1),
+                        number + 1
+                    FROM kinds WHERE kind IS NOT NULL AND number <= %7$s)
+                SELECT * FROM kinds WHERE kind IS NOT NULL) found
+                LEFT JOIN %2$s ON %2$s.%6$s = (
+                    SELECT %6$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s = kind AND time BETWEEN ? AND ?
+                    ORDER BY time DESC, %5$s DESC LIMIT 1)"""
+                        .formatted(
+                                valuesOf(entities),
+                                kinds.table,
+                                kinds.expression,
+                                kinds.condition,
+                                kinds.sequence,
+                                sql.dialect().rowId(),
+                                MAX_KINDS);
+        List<Object> values = new ArrayList<>(entities);
+        Collections.addAll(values, from, selection.at());
+        return new Select(columns, join, values);
+    }
+
+    private static String valuesOf(List<String> entities) {
+        return "VALUES " + String.join(", ", Collections.nCopies(entities.size(), "(?)"));
+    }
+}

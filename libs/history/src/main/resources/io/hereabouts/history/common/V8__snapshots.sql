@@ -1,0 +1,11 @@
+-- Only the segments that are created from now on have the columns shape and removed. They also have other names, so
+-- that a recorder of version 4.0.0 never writes to them.
+ALTER TABLE segments ADD COLUMN has_shapes boolean NOT NULL DEFAULT false;
+
+-- These indexes find the last event of each alarm and silence rule, and the last visit to a geofence, before a time.
+-- SnapshotSearch repeats their expressions.
+CREATE INDEX alert_events
+ON events (entity, (rule || CASE WHEN replayed THEN '+' ELSE '#' END || coalesce(geofence, '')), time)
+WHERE event IN ('raised', 'cleared', 'silent', 'resumed');
+
+CREATE INDEX replayed_visits ON visits (entity, geofence, entered) WHERE replayed;
