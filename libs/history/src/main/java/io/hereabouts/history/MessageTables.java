@@ -98,7 +98,7 @@ final class MessageTables {
         if (inserted > 0) {
             String table = MessageSegment.table(id);
             sql.dialect().createSegment(sql, table);
-            sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, time)".formatted(table));
+            sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, time, kafka_offset)".formatted(table));
         }
         return id;
     }

@@ -91,6 +91,7 @@ final class SnapshotSearch {
         Map<MessageSegment, Set<String>> plan = listEntities();
         SortedSet<String> all = new TreeSet<>();
         plan.values().forEach(all::addAll);
+        EntityId inside = selection.inside();
         int incompleteEntities = 0;
         for (List<String> some : Iterables.partition(all, ENTITIES_PER_QUERY)) {
             for (Map.Entry<MessageSegment, Set<String>> segment : plan.entrySet()) {
@@ -99,7 +100,9 @@ final class SnapshotSearch {
                         some.stream().filter(segment.getValue()::contains).toList());
             }
             readAlerts(some);
-            readVisits(some);
+            if (inside != null) {
+                readVisits(some, inside.value());
+            }
             for (String entity : some) {
                 Source source = sourceOf(entity);
                 if (source != null) {
@@ -224,50 +227,48 @@ final class SnapshotSearch {
     private void readAlerts(List<String> entities) throws SQLException {
         Kinds alerts = new Kinds("events", ALERT, IS_ALERT, "id");
         String columns = "entity, replayed, event, rule, geofence, coalesce(since, time)";
-        Select open = lastOfEach(alerts, columns, entities, TimeRange.ALL.from())
-                .where("event IN ('raised', 'silent')")
-                .atVisibleGeofence(scope);
-        sql.scan(open, row -> {
-            RecordedState state = state(new Source(row.getString(1), row.getBoolean(2)));
-            if (row.getString(3).equals("silent")) {
-                state.addSilence(row.getString(4));
-            } else {
-                state.addAlarm(new StateAlarm(
-                        row.getString(4), row.getString(5), sql.time(row, 6).toEpochMilli()));
+        // With a condition on the kind of event in SQL, PostgreSQL would read all such events.
+        sql.scan(lastOfEach(alerts, columns, entities, TimeRange.ALL.from()).atVisibleGeofence(scope), row -> {
+            if ("silent".equals(row.getString(3))) {
+                stateOf(row).addSilence(row.getString(4));
+            } else if ("raised".equals(row.getString(3))) {
+                stateOf(row)
+                        .addAlarm(new StateAlarm(
+                                row.getString(4),
+                                row.getString(5),
+                                sql.time(row, 6).toEpochMilli()));
             }
             return true;
         });
     }
 
-    /** Adds the last visit of each entity to the selected geofence, unless that visit had ended. */
-    private void readVisits(List<String> entities) throws SQLException {
-        EntityId geofence = selection.inside();
-        if (geofence == null) {
-            return;
-        }
-        for (String source : List.of("NOT replayed", "replayed")) {
-            String last =
-                    """
-                    (WITH listed (listed_id) AS (%s) SELECT * FROM listed) given JOIN visits ON visits.%2$s = (
-                        SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND entered <= ? AND %3$s
-                        ORDER BY entered DESC LIMIT 1)"""
-                            .formatted(valuesOf(entities), sql.dialect().rowId(), source);
-            List<Object> values = new ArrayList<>(entities);
-            Collections.addAll(values, geofence.value(), selection.at());
-            Select open = new Select("entity, replayed, collection, entered", last, values)
-                    .where("exited IS NULL OR exited > ?", selection.at())
-                    .atVisibleGeofence(scope);
-            sql.scan(open, row -> {
-                long entered = sql.time(row, 4).toEpochMilli();
-                state(new Source(row.getString(1), row.getBoolean(2)))
-                        .addVisit(new StateGeofence(row.getString(3), geofence.value(), entered, /* moving= */ false));
-                return true;
-            });
-        }
+    /** Adds the last visit of each entity to a geofence, unless that visit had ended. */
+    private void readVisits(List<String> entities, String geofence) throws SQLException {
+        String join =
+                """
+                (WITH listed (listed_id) AS (%1$s) SELECT * FROM listed) found JOIN visits ON visits.%2$s = (
+                    SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND entered <= ?
+                    ORDER BY entered DESC LIMIT 1)"""
+                        .formatted(valuesOf(entities), sql.dialect().rowId());
+        List<Object> values = new ArrayList<>(entities);
+        Collections.addAll(values, geofence, selection.at());
+        Select open = new Select("entity, replayed, collection, entered", join, values)
+                .where("exited IS NULL OR exited > ?", selection.at())
+                .atVisibleGeofence(scope);
+        sql.scan(open, row -> {
+            long entered = sql.time(row, 4).toEpochMilli();
+            stateOf(row).addVisit(new StateGeofence(row.getString(3), geofence, entered, /* moving= */ false));
+            return true;
+        });
+    }
+
+    /** Returns the state for a row that begins with the columns {@code entity} and {@code replayed}. */
+    private RecordedState stateOf(ResultSet row) throws SQLException {
+        return state(new Source(row.getString(1), row.getBoolean(2)));
     }
 
     /**
-     * The kinds of rows in a table that has an index on the entity, the kind and the time.
+     * The kinds of rows in a table that has an index on the entity, the kind, the time and the sequence.
      *
      * @param condition the condition of a partial index
      * @param sequence the column that orders the rows of one time

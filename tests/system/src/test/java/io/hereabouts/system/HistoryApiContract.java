@@ -107,7 +107,7 @@ abstract class HistoryApiContract {
     void shouldAnswerWithTheStateAtAPastTime() throws Exception {
         String past = "state?prefix=truck&at=2024-03-04T";
         JsonNode inYard = get(past + "09:03:00Z&inside=yard/1&filter=payload.speed==30");
-        assertThat(inYard.findValuesAsText("eventTime")).containsExactly("2024-03-04T09:03:00.000Z");
+        assertThat(inYard.findValuesAsText("eventTime")).containsExactly("2024-03-04T09:03:00Z");
         assertThat(inYard.at("/features/0/properties/geofences").isNull()).isTrue();
         assertThat(get(past + "09:04:00Z&inside=yard/1").path("features")).isEmpty();
         assertThat(get(past + "10:00:00Z&max-age=3300").findValuesAsText("speed"))
@@ -121,9 +121,9 @@ abstract class HistoryApiContract {
         assertThat(get("overview?q=truck&bbox=0,0,9,9&at=2024-03-04T09:04:59Z").at("/markers/0/geometry/coordinates"))
                 .hasToString("[3.0,1.0]");
         assertThat(run(new StateCommand(), new StringWriter(), Stream.of("truck/1", "--at=2024-03-04T09:02:30Z")))
-                .containsPattern("speed +20 \\(30 s ago\\)\nstate +at 2024-03-04T09:02:30.000Z");
+                .containsPattern("speed +20 \\(30 s ago\\)\nstate +at 2024-03-04T09:02:30Z");
         assertThat(run(new StateCommand(), new StringWriter(), Stream.of("--prefix=truck", "--at=2024-03-04T10:01Z")))
-                .contains("2 entities; at 2024-03-04T10:01:00.000Z");
+                .contains("2 entities; at 2024-03-04T10:01:00Z");
     }
 
     @Test
@@ -133,7 +133,7 @@ abstract class HistoryApiContract {
         await().untilAsserted(() -> assertThat(text("state?prefix=lamp/&at=" + Instant.now()))
                 .contains("no history rule records topic names such as 'unrecorded/1'"));
         assertThat(text("state?prefix=truck&at=2024-03-04T08:59:59Z"))
-                .contains("no message was recorded from 2024-03-03T08:59:59Z");
+                .contains("the history from 2024-03-03T08:59:59Z to 2024-03-04T08:59:59.001Z was not recorded");
         api.expect(404, "GET", "state/truck%2F1?at=2024-03-04T08:59:59Z", "");
         assertThat(api.expect(400, "GET", "state?at=2999-01-01T00:00Z", "").toString())
                 .contains("in the future");

@@ -5,7 +5,8 @@ ALTER TABLE segments ADD COLUMN has_shapes boolean NOT NULL DEFAULT false;
 -- These indexes find the last event of each alarm and silence rule, and the last visit to a geofence, before a time.
 -- SnapshotSearch repeats their expressions.
 CREATE INDEX alert_events
-ON events (entity, (rule || CASE WHEN replayed THEN '+' ELSE '#' END || coalesce(geofence, '')), time)
+ON events (entity, (rule || CASE WHEN replayed THEN '+' ELSE '#' END || coalesce(geofence, '')), time, id)
 WHERE event IN ('raised', 'cleared', 'silent', 'resumed');
 
-CREATE INDEX replayed_visits ON visits (entity, geofence, entered) WHERE replayed;
+CREATE INDEX visits_by_entity_and_geofence ON visits (entity, geofence, entered);
+DROP INDEX live_visits;
