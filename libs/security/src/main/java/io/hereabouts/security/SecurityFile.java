@@ -165,7 +165,9 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
             grant.refuseUnknownKeys();
         }
         boolean relays = written.flag("relays");
-        Set<Permission> permissions = Set.copyOf(written.allParsed("permissions", Permission::parse));
+        Set<Permission> permissions = written.isEmptyList("permissions")
+                ? Set.of()
+                : Set.copyOf(written.allParsed("permissions", Permission::parse));
         var rateLimit = new RateLimit(
                 written.parsed("messages-per-second", SecurityFile::rate).orElse(0.0),
                 written.parsed("bytes-per-second", SecurityFile::rate).orElse(0.0));

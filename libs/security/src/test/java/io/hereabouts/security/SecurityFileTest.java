@@ -61,6 +61,13 @@ class SecurityFileTest {
     }
 
     @Test
+    void shouldReadAnEmptyListAsNoPermissions() throws Exception {
+        assertThat(parse("roles: {none: {permissions: []}}").roles().values())
+                .singleElement()
+                .satisfies(role -> assertThat(role.permissions()).isEmpty());
+    }
+
+    @Test
     void shouldUniteTheReadableEntitiesOfTheRolesThatHaveThePermission() throws Exception {
         Policy policy = parse(
                 """

@@ -345,6 +345,12 @@ public final class StrictObject {
         return texts;
     }
 
+    /** Returns whether the value of a key is {@code []}, which {@link #texts} refuses. */
+    public boolean isEmptyList(String key) {
+        JsonNode found = get(key);
+        return found != null && found.isArray() && found.isEmpty();
+    }
+
     /** Returns the {@link #texts} of a key without duplicates, in their order in the document. */
     public Set<String> words(String key) {
         return new LinkedHashSet<>(texts(key));
