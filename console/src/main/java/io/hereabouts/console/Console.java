@@ -61,9 +61,8 @@ public final class Console implements AutoCloseable, HealthCheck {
             this.state = started.add(
                     LatestState.follow(config.kafka(), config.topics(), world, config.stateBytes(), metrics));
             PositionSource positions = entity -> state.position(entity, config.positionMaxAge());
-            this.server = JavalinServer.start(config, metrics, javalin -> {
-                OriginPolicy origins = new OriginPolicy(config);
-                javalin.before(origins);
+            this.server = JavalinServer.start(config, metrics, StaticFiles::isServed, javalin -> {
+                javalin.before(new OriginPolicy(config));
                 logins.addTo(javalin);
                 Routes routes = new Routes(javalin, logins);
                 routes.enforce("/api", new ApiDefinition(Console.class));
@@ -86,7 +85,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 Gauge.builder("hereabouts.console.clients", live::connections).register(metrics);
                 PastStates past = new PastStates(history, state, world, config);
                 new StateApi(state, past, world, positions, config.descriptors()).addTo(routes);
-                new OgcApi(origins, indexed, state).addTo(routes);
+                new OgcApi(indexed, state).addTo(routes);
                 new OverviewApi(state, past).addTo(routes);
                 new HistoryApi(history, state, world, config.descriptors()).addTo(routes);
 
@@ -123,9 +122,8 @@ public final class Console implements AutoCloseable, HealthCheck {
 
     /** Returns the URL of the console's page, ending with a slash: {@code console.url}, or else the local address. */
     public URI url() {
-        return config.url()
-                .orElseGet(() -> URI.create("http://" + ConsoleConfig.reachable(config.host()) + ":" + port()))
-                .resolve("/");
+        String local = "http://" + ConsoleConfig.reachable(config.host()) + ":" + port();
+        return URI.create(config.url().map(URI::toString).orElse(local) + "/");
     }
 
     @Override

@@ -44,14 +44,19 @@ final class HelpPage {
                 <html lang="en">
                 <meta charset="utf-8">
                 <meta name="viewport" content="width=device-width, initial-scale=1">
-                <title>%s - Hereabouts</title>
-                <link rel="icon" href="/icon.svg">
-                <link rel="stylesheet" href="/help.css">
-                <nav><a href="/docs/README.md">Hereabouts documentation</a> <a href="/">Console</a></nav>
-                <main>%s</main>
+                <title>%1$s - Hereabouts</title>
+                <link rel="icon" href="%3$sicon.svg">
+                <link rel="stylesheet" href="%3$shelp.css">
+                <nav><a href="%3$sdocs/README.md">Hereabouts documentation</a> <a href="%3$s">Console</a></nav>
+                <main>%2$s</main>
                 </html>
                 """
-                .formatted(title, body);
+                .formatted(title, body, rootFrom(path));
+    }
+
+    /** Returns the relative URL of the console's page, which is right whatever the path of {@code console.url}. */
+    private static String rootFrom(String page) {
+        return "./" + "../".repeat(page.split("/", -1).length - 1);
     }
 
     private static void unlinkIfAbsent(String page, Map<String, String> attributes, Predicate<String> isServed) {
@@ -61,7 +66,7 @@ final class HelpPage {
         }
         String target = URI.create(page).resolve(link).getPath();
         if (target.endsWith("/console/openapi.json")) {
-            attributes.put("href", "/api/openapi.json");
+            attributes.put("href", rootFrom(page) + "api/openapi.json");
         } else if (!isServed.test(target)) {
             attributes.remove("href");
             attributes.put("title", target + " in the source code");

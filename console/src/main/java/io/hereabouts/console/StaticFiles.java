@@ -84,7 +84,7 @@ final class StaticFiles {
                 .getBytes(UTF_8);
     }
 
-    private static boolean isServed(String file) {
+    static boolean isServed(String file) {
         return FILE.matcher(file).matches() && StaticFiles.class.getResource(PAGE + file) != null;
     }
 

@@ -52,6 +52,12 @@ class ConsoleTest {
     private static final String LOCAL = "Host: localhost";
     private static final String ALLOWED = "Origin: https://tool.example";
     private static final String READABLE = "Access-Control-Allow-Origin: https://tool.example\r\n";
+    private static final List<String> QUERIES = List.of(
+            "POST /api/state",
+            "POST /api/history/series",
+            "POST /api/resolve",
+            "POST /api/constraint",
+            "POST /api/live");
 
     private HistoryDatabase history;
     private Console console;
@@ -184,27 +190,61 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldLetAnAllowedOriginChangeNothing() throws Exception {
+    void shouldLetTheEmbeddedMapChangeNothing() throws Exception {
+        assertThat(admittedWrites("/embed", "Origin: http://localhost", ""))
+                .filteredOn(request -> !request.endsWith(" /api/session"))
+                .containsExactlyInAnyOrderElementsOf(QUERIES);
+        assertThat(admittedWrites("/embed", ALLOWED, READABLE)).containsExactlyInAnyOrderElementsOf(QUERIES);
+        assertThat(send("GET /embed/api/rules", LOCAL)).contains("the permission administer");
+    }
+
+    @Test
+    void shouldLetOnlyTheEmbeddedMapBeFramed() throws Exception {
+        assertThat(send("GET /embed/", LOCAL))
+                .contains("frame-ancestors http://localhost:3000 https://tool.example\r\n");
+        for (String path :
+                List.of("/", "/index.html", "/embed/../", "/embed/embed/", "/embed/api/world", "/embed%2F")) {
+            assertThat(send("GET " + path, LOCAL)).as(path).contains("frame-ancestors 'none'\r\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTPS://Example.org:443/, https://example.org",
+        "https://example.org/Fleet/v1.2/, https://example.org/Fleet/v1.2",
+        "http://[::1]:81/apis, http://[::1]:81/apis"
+    })
+    void shouldKeepThePathOfThePublicUrl(String given, String kept) throws Exception {
+        assertThat(config(Map.of("console.url", given)).url().orElseThrow()).hasToString(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/api/", "/embed", "//gps", "/a/../b", "/a b", "/gps?a", "/gps/#a", "/a;b", "?a"})
+    void shouldRefuseAPathThatCannotWork(String path) {
+        assertThatThrownBy(() -> config(Map.of("console.url", "https://example.org" + path)))
+                .hasMessageContaining("console.url: expected");
+    }
+
+    /** Tries each method that writes at each path of the API, and returns the requests that are not refused for that. */
+    private List<String> admittedWrites(String prefix, String origin, String expectedHeader) throws IOException {
         List<String> admitted = new ArrayList<>();
         for (var path :
                 new ApiDefinition(Console.class).document().path("paths").properties()) {
             for (String method : List.of("POST", "PUT", "PATCH", "DELETE")) {
-                String request = method + " " + path.getKey().replaceAll("[{}]", "");
-                String response = send(request + "?unknown", LOCAL, ALLOWED);
-                assertThat(response).contains(READABLE);
+                String target = path.getKey().replaceAll("[{}]", "");
+                String response = send(method + " " + prefix + target + "?unknown", LOCAL, origin);
+                assertThat(response).contains(expectedHeader);
                 if (!response.contains("origin-read-only")) {
-                    admitted.add(request);
+                    admitted.add(method + " " + target);
                 }
             }
         }
+        return admitted;
+    }
 
-        assertThat(admitted)
-                .containsOnly(
-                        "POST /api/state",
-                        "POST /api/history/series",
-                        "POST /api/resolve",
-                        "POST /api/constraint",
-                        "POST /api/live");
+    @Test
+    void shouldLetAnAllowedOriginChangeNothing() throws Exception {
+        assertThat(admittedWrites("", ALLOWED, READABLE)).containsExactlyInAnyOrderElementsOf(QUERIES);
         assertError(
                 403,
                 "origin-read-only",

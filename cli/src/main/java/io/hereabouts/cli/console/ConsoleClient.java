@@ -77,7 +77,8 @@ final class ConsoleClient {
     HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
             throws InputException, InvalidSettingsException, FailedException, InterruptedException {
         URI console = console();
-        HttpRequest.Builder request = HttpRequest.newBuilder(console.resolve(path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(console.toString().replaceFirst("/$", "") + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .timeout(TIMEOUT);
         headers.forEach(request::header);
@@ -137,8 +138,9 @@ final class ConsoleClient {
             url = settings.url()
                     .orElseGet(() -> "http://" + ConsoleConfig.reachable(settings.host()) + ":" + settings.port());
         }
-        if (!url.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?/?")) {
-            throw new InputException("--console: expected http://HOST:PORT or https://HOST:PORT");
+        if (!url.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w.~/-]*)?")) {
+            throw new InputException(
+                    "--console: expected http://HOST:PORT or https://HOST:PORT, and optionally a path");
         }
         return URI.create(url);
     }

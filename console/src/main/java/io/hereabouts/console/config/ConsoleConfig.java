@@ -29,6 +29,7 @@ import javax.net.ssl.TrustManagerFactory;
  * The validated settings of the console. {@link StackSettings.Console} describes the individual settings. Immutable.
  *
  * @param port the HTTP port; 0 selects any free port
+ * @param url the URL at which browsers reach the console, without a slash at its end
  * @param edge the URL at which the console connects to an edge as an MQTT client. It always has a port, and the scheme
  *     {@code mqtt}, {@code mqtts}, {@code ws} or {@code wss}.
  * @param stateBytes the heap for the latest state of all entities
@@ -77,13 +78,13 @@ public record ConsoleConfig(
         ConsoleConfig config = new ConsoleConfig(
                 console.host(),
                 console.port(),
-                problems.collect(() -> console.url().map(text -> origin("console.url", text, "http"))),
+                problems.collect(() -> console.url().map(ConsoleConfig::publicUrl)),
                 console.forwardedFor(),
                 problems.collect(() -> console.allowedHosts().orElse(List.of()).stream()
                         .map(text -> hostName(text.strip()))
                         .toList()),
                 problems.collect(() -> console.allowedOrigins().orElse(List.of()).stream()
-                        .map(text -> origin("console.allowed-origins", text.strip(), "http")
+                        .map(text -> origin("console.allowed-origins", text.strip(), "http", "")
                                 .toString())
                         .toList()),
                 problems.collect(() ->
@@ -164,18 +165,31 @@ public record ConsoleConfig(
                 });
     }
 
+    private static URI publicUrl(String text) {
+        String origin = text.replaceFirst("(?s)^([^/]*//[^/]*)/.*", "$1");
+        String path = text.substring(origin.length()).replaceFirst("/$", "");
+        if (!path.matches("(?!/(api|embed|ogc)(/|$))(/[\\w~-][\\w.~-]*)*")) {
+            throw new IllegalArgumentException("console.url: expected a path such as /gps/ that consists of letters,"
+                    + " digits and -._~, and does not begin with /api/, /embed/ or /ogc/");
+        }
+        return URI.create(origin("console.url", origin, "http", "[/path]") + path);
+    }
+
     private static URI edge(String text) {
-        URI url = origin("console.edge", text, "mqtt");
+        URI url = origin("console.edge", text, "mqtt", "");
         return url.getPort() > 0 ? url : URI.create(url + (url.getScheme().equals("mqtt") ? ":1883" : ":8883"));
     }
 
     /**
      * Parses a URL without user and path, and normalizes it the way browsers write the header {@code Origin}: in lower
      * case, and without the default port of HTTP or HTTPS.
+     *
+     * @param rest what the setting allows after the port, for the error message
      */
-    private static URI origin(String key, String text, String scheme) {
-        String wrong = "%s: expected %s://host[:port] or %ss://host[:port], without user, path and wildcard"
-                .formatted(key, scheme, scheme);
+    private static URI origin(String key, String text, String scheme, String rest) {
+        String wrong =
+                "%1$s: expected only %2$s://host[:port]%3$s or %2$ss://host[:port]%3$s, without user and wildcard"
+                        .formatted(key, scheme, rest);
         try {
             URI url = new URI(text.toLowerCase(Locale.ROOT)
                     .replaceFirst("/$", "")

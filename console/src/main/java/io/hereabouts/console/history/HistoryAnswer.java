@@ -2,6 +2,7 @@ package io.hereabouts.console.history;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.console.http.OriginPolicy;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
@@ -15,6 +16,7 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -137,7 +139,8 @@ final class HistoryAnswer {
                 (listing.name().toLowerCase(Locale.ROOT) + " " + entity).strip().replaceAll("\\W+", "-");
         http.header("Content-Disposition", "attachment; filename=\"" + name + "." + format + "\"");
         if (page.next() != null) {
-            http.header("Link", "<" + http.path() + queryAfter(page.next()) + ">; rel=\"next\"");
+            String path = URI.create(OriginPolicy.baseOfLinks(http)).getPath() + http.path();
+            http.header("Link", "<" + path + queryAfter(page.next()) + ">; rel=\"next\"");
         }
         if (recording.lagSeconds() != null) {
             http.header("History-Lag-Seconds", Decimals.format(recording.lagSeconds()));

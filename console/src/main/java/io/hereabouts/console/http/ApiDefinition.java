@@ -43,7 +43,8 @@ public final class ApiDefinition implements Handler {
      */
     public ApiDefinition(Class<?> owner) {
         this.document = read(owner);
-        String root = document.at("/servers/0/url").asText();
+        String server = document.at("/servers/0/url").asText();
+        String root = server.startsWith("/") ? server : "";
         for (Map.Entry<String, JsonNode> path : document.required("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 if (method.getValue().has("responses")) {

@@ -9,14 +9,18 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.json.JavalinJackson;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.ee10.servlet.ServletHolder;
@@ -40,9 +44,11 @@ public final class JavalinServer {
     /**
      * Starts a server with the routes that {@code addRoutes} adds.
      *
+     * @param isFile tests whether a name, such as {@code map/map.js}, is that of a static file
      * @throws IOException if the server cannot listen on the address; the message names the settings to change
      */
-    public static HttpServer start(ConsoleConfig console, MeterRegistry metrics, Consumer<RoutesConfig> addRoutes)
+    public static HttpServer start(
+            ConsoleConfig console, MeterRegistry metrics, Predicate<String> isFile, Consumer<RoutesConfig> addRoutes)
             throws IOException {
         String host = console.host();
         int port = console.port();
@@ -59,6 +65,8 @@ public final class JavalinServer {
             addRoutes.accept(config.routes);
         });
         var servlets = new ServletContextHandler();
+        String publicPath = console.url().map(URI::getPath).orElse("");
+        servlets.addFilter(new PathPrefixes(publicPath, isFile), "/*", EnumSet.of(DispatcherType.REQUEST));
         servlets.addServlet(new ServletHolder(javalin.javalinServlet()), "/*");
         try {
             return HttpServer.start(

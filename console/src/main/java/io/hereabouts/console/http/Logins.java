@@ -17,7 +17,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +31,19 @@ import org.jspecify.annotations.Nullable;
  * security file takes effect without a new login.
  *
  * <p>A second cookie outlasts the login and grants nothing. It identifies the browser to the limit of failed logins, so
- * that somebody who guesses the user's password from the same IP address does not lock the browser out. Thread-safe.
+ * that somebody who guesses the user's password from the same IP address does not lock the browser out.
+ *
+ * <p>The embedded map has a login of its own, with which even an administrator can only read. Thread-safe.
  */
 public final class Logins {
 
     /** The query parameter with {@code user:password} or a token, for devices that cannot send a header. */
     public static final String CREDENTIALS_PARAMETER = "auth";
 
+    static final String PATH = "/api/session";
+
+    private static final Set<Permission> READING =
+            Set.of(Permission.READ_WORLD, Permission.READ_STATE, Permission.READ_HISTORY);
     private static final int MAX_LOGINS = 10_000;
     private static final int MAX_PER_USER = 20;
     private static final int MAX_FORM_BYTES = 12 << 10;
@@ -59,9 +67,9 @@ public final class Logins {
     }
 
     public void addTo(RoutesConfig routes) {
-        Routes.addGetAndHead(routes, "/api/session", this::show);
-        routes.post("/api/session", this::logIn);
-        routes.delete("/api/session", http -> {
+        Routes.addGetAndHead(routes, PATH, this::show);
+        routes.post(PATH, this::logIn);
+        routes.delete(PATH, http -> {
             byCookie.invalidate(cookie(http));
             setCookie(http.status(204), cookieName(http), "", Duration.ZERO);
         });
@@ -77,11 +85,12 @@ public final class Logins {
         Login login = byCookie.getIfPresent(cookie(http));
         try {
             if (login != null) {
-                return new Request(
-                        http, authenticator.reauthenticate(login.authorization(), http.ip()), login.authorization());
+                Caller caller = authenticator.reauthenticate(login.authorization(), http.ip());
+                return new Request(http, limited(caller, http), login.authorization());
             }
             String authorization = sentAuthorization(http);
-            return new Request(http, authenticator.authenticate(authorization, http.ip()), authorization);
+            return new Request(
+                    http, limited(authenticator.authenticate(authorization, http.ip()), http), authorization);
         } catch (HttpStatusException e) {
             if (e.status() == 401 || e.status() == 403) {
                 // The login is ended. Otherwise a page that keeps polling with an outdated password would get its IP
@@ -90,6 +99,15 @@ public final class Logins {
             }
             throw e;
         }
+    }
+
+    /** Returns the caller, who in the embedded map has no grants, and only the permissions to read. */
+    private static Caller limited(Caller caller, Context http) {
+        if (!PathPrefixes.isEmbedded(http)) {
+            return caller;
+        }
+        Set<Permission> reading = READING.stream().filter(caller::may).collect(Collectors.toSet());
+        return new Caller(caller.user(), reading, caller.state(), caller.history(), List.of(), /* publishes= */ false);
     }
 
     /** Returns whether the login that authenticated this request has ended since, by a logout or by expiry. */
@@ -119,9 +137,9 @@ public final class Logins {
     private void show(Context http) {
         try {
             Caller caller = authenticate(http).caller();
-            http.json(describe(caller, /* hasLogin= */ byCookie.getIfPresent(cookie(http)) != null));
+            http.json(describe(caller, http, /* hasLogin= */ byCookie.getIfPresent(cookie(http)) != null));
         } catch (HttpStatusException e) {
-            http.json(describe(authenticator.authenticate(null, http.ip()), /* hasLogin= */ false));
+            http.json(describe(authenticator.authenticate(null, http.ip()), http, /* hasLogin= */ false));
         }
     }
 
@@ -137,7 +155,7 @@ public final class Logins {
         byCookie.invalidate(cookie(http));
         setCookie(http, cookieName(http), store(new Login(caller.user(), authorization, System.nanoTime())), LIFETIME);
         setCookie(http, browserCookie, browser, BROWSER_LIFETIME);
-        http.json(describe(caller, /* hasLogin= */ true));
+        http.json(describe(caller, http, /* hasLogin= */ true));
     }
 
     /**
@@ -156,15 +174,18 @@ public final class Logins {
         return cookie;
     }
 
-    private ObjectNode describe(Caller caller, boolean hasLogin) {
+    private ObjectNode describe(Caller authenticated, Context http, boolean hasLogin) {
+        Caller caller = limited(authenticated, http);
         ObjectNode session = Request.JSON
                 .createObjectNode()
                 .put("secured", authenticator.isSecured())
                 .put("authenticated", caller.user().isPresent())
                 .put("canLogOut", hasLogin)
+                .put("embedded", PathPrefixes.isEmbedded(http))
+                .put("canPublish", caller.publishes())
                 .put("user", caller.user().orElse(null))
                 .put("propertyPrefix", config.names().prefix())
-                .put("backgroundTiles", config.backgroundTiles().isPresent() ? "/api/background/{z}/{x}/{y}" : null)
+                .put("backgroundTiles", config.backgroundTiles().isPresent() ? "api/background/{z}/{x}/{y}" : null)
                 .put("backgroundAttribution", config.backgroundAttribution().orElse(null));
         session.putObject("permissions")
                 .put("readWorld", caller.may(Permission.READ_WORLD))
@@ -180,14 +201,19 @@ public final class Logins {
         return session;
     }
 
+    /**
+     * Sets a cookie without {@code Path}. The browser then limits it to the directory of the request, such as
+     * {@code /gps/api}, which a proxy may hide from the console.
+     */
     private void setCookie(Context http, String name, String value, Duration age) {
         boolean secure =
                 config.url().filter(url -> url.getScheme().equals("https")).isPresent();
-        http.res()
-                .addHeader(
-                        "Set-Cookie",
-                        "%s=%s; Path=/api; Max-Age=%s; HttpOnly; SameSite=Strict%s"
-                                .formatted(name, value, age.toSeconds(), secure ? "; Secure" : ""));
+        String cookie = "%s=%s; Max-Age=%s; HttpOnly; SameSite=".formatted(name, value, age.toSeconds());
+        http.res().addHeader("Set-Cookie", cookie + (secure ? "Strict; Secure" : "Strict"));
+        if (PathPrefixes.isEmbedded(http)) {
+            // In a frame on another site, browsers accept only this form, and only over HTTPS or from localhost.
+            http.res().addHeader("Set-Cookie", cookie + "None; Secure; Partitioned");
+        }
     }
 
     /**
@@ -207,6 +233,6 @@ public final class Logins {
      * of a host, where several consoles may run.
      */
     private static String cookieName(Context http) {
-        return "hereabouts-" + http.req().getLocalPort();
+        return "hereabouts-" + http.req().getLocalPort() + (PathPrefixes.isEmbedded(http) ? "-embed" : "");
     }
 }

@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
  *
  * <p>Pages of the origins in {@code console.allowed-origins} may read through CORS, but never write. Credentials would
  * not make a write safe, because a browser adds HTTP Basic credentials that it remembers even to another site's form.
- * Immutable.
+ *
+ * <p>The same pages may frame the embedded map, and nothing else. All requests of that map are below {@code /embed/},
+ * where the console refuses every write, so a framing page gains nothing by tricking the user into a click. Immutable.
  */
 public final class OriginPolicy implements Handler {
 
@@ -30,13 +32,14 @@ public final class OriginPolicy implements Handler {
 
     /** The page loads images from OpenStreetMap only if the user asks for streets; see background.js. */
     private static final String POLICY = "default-src 'self'; img-src 'self' https://tile.openstreetmap.org;"
-            + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+            + " base-uri 'none'; form-action 'none'; frame-ancestors ";
 
     /** The paths at which a POST only reads, because its body is a query. */
     private static final Set<String> QUERIES =
             Set.of("/api/state", "/api/history/series", "/api/resolve", "/api/constraint", "/api/live");
 
     private static final String CROSS_ORIGIN = OriginPolicy.class.getName() + ".crossOrigin";
+    private static final String BASE_OF_LINKS = OriginPolicy.class.getName() + ".baseOfLinks";
     private static final String PROXY_ADVICE = "; if it is a proxy in front of this console, set console.url instead";
 
     private final ConsoleConfig config;
@@ -47,7 +50,12 @@ public final class OriginPolicy implements Handler {
 
     @Override
     public void handle(Context http) {
-        http.header("Content-Security-Policy", POLICY)
+        boolean isEmbedded = PathPrefixes.isEmbedded(http);
+        boolean mayBeFramed = isEmbedded
+                && http.path().equals("/")
+                && !config.allowedOrigins().isEmpty();
+        String ancestors = mayBeFramed ? String.join(" ", config.allowedOrigins()) : "'none'";
+        http.header("Content-Security-Policy", POLICY + ancestors)
                 .header("X-Content-Type-Options", "nosniff")
                 .header("Cross-Origin-Resource-Policy", "same-origin")
                 .header("Referrer-Policy", "same-origin")
@@ -68,19 +76,23 @@ public final class OriginPolicy implements Handler {
         if (origin != null && !isOwn(origin, http)) {
             requireAllowed(origin);
             allowReading(origin, http);
+        } else if (isEmbedded && !onlyReads(http) && !http.path().equals(Logins.PATH)) {
+            throw new HttpStatusException(
+                    ErrorCode.ORIGIN_READ_ONLY, "the embedded map may only read, so send this request without /embed");
         }
-    }
-
-    /**
-     * Returns the scheme, host and port for links in the response to a request. That is {@code console.url}, except for
-     * a caller that uses one of {@code console.allowed-hosts}, such as another container, which may not reach that URL.
-     */
-    public String baseOfLinks(Context http) {
-        String host = host(http);
-        return config.url()
+        String base = config.url()
                 .filter(url -> isPublic(host) || !config.allowedHosts().contains(host))
                 .map(URI::toString)
                 .orElseGet(() -> "http://" + authority(http));
+        http.attribute(BASE_OF_LINKS, isEmbedded ? base + PathPrefixes.EMBED : base);
+    }
+
+    /**
+     * Returns what precedes {@code /api} or {@code /ogc} in the links of a response. That is {@code console.url}, except
+     * for a caller that uses one of {@code console.allowed-hosts}, which may not reach that URL.
+     */
+    public static String baseOfLinks(Context http) {
+        return Objects.requireNonNull(http.attribute(BASE_OF_LINKS));
     }
 
     /** Returns whether a page of one of {@code console.allowed-origins} has sent the request. */
@@ -95,7 +107,9 @@ public final class OriginPolicy implements Handler {
     private boolean isOwn(String origin, Context http) {
         String scheme = isPublic(host(http)) ? config.url().orElseThrow().getScheme() : "http";
         return origin.equals(scheme + "://" + authority(http))
-                || config.url().map(URI::toString).filter(origin::equals).isPresent();
+                || config.url()
+                        .filter(url -> origin.equals(url.getScheme() + "://" + url.getAuthority()))
+                        .isPresent();
     }
 
     private void requireAllowed(String origin) {

@@ -40,7 +40,6 @@ public final class OgcApi {
 
     private record Categories(SortedMap<String, FeatureCollection> byId) {}
 
-    private final OriginPolicy origins;
     private final IndexedWorld world;
 
     /** The collection {@code state} for each kind of reader. A collection remembers the fields of its entities. */
@@ -54,8 +53,7 @@ public final class OgcApi {
      */
     private final Shares readers = new Shares("requests to " + ROOT, 4, Duration.ofSeconds(30));
 
-    public OgcApi(OriginPolicy origins, IndexedWorld world, LatestState state) {
-        this.origins = origins;
+    public OgcApi(IndexedWorld world, LatestState state) {
         this.world = world;
         this.states = Caffeine.newBuilder()
                 .maximumSize(MAX_STATE_COLLECTIONS)
@@ -88,10 +86,10 @@ public final class OgcApi {
             if (!format.equals("json") && !format.equals("geojson")) {
                 throw new HttpStatusException(400, "f: is '" + format + "', expected json or geojson");
             }
-            String origin = origins.baseOfLinks(request.http());
+            String base = OriginPolicy.baseOfLinks(request.http());
             Shares.Permit permit = readers.acquire(request.caller().owner());
             try (permit) {
-                Document document = resource.read(new Documents(origin + ROOT), request);
+                Document document = resource.read(new Documents(base + ROOT), request);
                 request.send(document.mediaType(), document.content());
                 return null;
             }

@@ -83,7 +83,7 @@ class LoginsTest {
         access = started.add(AccessControl.open(
                 config.security().orElseThrow(), new DescriptorParser(config.descriptors()), clock, outcome -> {}));
         Logins logins = new Logins(config, new HttpAuthenticator(Optional.of(access), new Audit(clock)));
-        HttpServer server = JavalinServer.start(config, new SimpleMeterRegistry(), javalin -> {
+        HttpServer server = JavalinServer.start(config, new SimpleMeterRegistry(), path -> false, javalin -> {
             javalin.before(new OriginPolicy(config));
             logins.addTo(javalin);
             new Routes(javalin, logins).addSelfAuthorizing(HandlerType.GET, "/api/slow", request -> {
@@ -99,8 +99,7 @@ class LoginsTest {
     @Test
     void shouldSetACookieThatScriptsAndOtherSitesCannotUse() throws Exception {
         assertThat(post("ann", "secret", "").headers().firstValue("Set-Cookie").orElseThrow())
-                .startsWith("hereabouts-" + endpoint.getPort() + "=")
-                .endsWith("; Path=/api; Max-Age=43200; HttpOnly; SameSite=Strict");
+                .matches("hereabouts-" + endpoint.getPort() + "=[^;]+; Max-Age=43200; HttpOnly; SameSite=Strict");
     }
 
     @Test

@@ -552,7 +552,7 @@ public interface StackSettings {
         /** Further host names by which callers reach the console, such as the name of its container. */
         Optional<List<String>> allowedHosts();
 
-        /** The origins of other web pages that may read the HTTP API, such as {@code http://localhost:3000}. */
+        /** The origins of web pages that may read the HTTP API and frame the map, such as {@code http://localhost}. */
         Optional<List<String>> allowedOrigins();
 
         /**
