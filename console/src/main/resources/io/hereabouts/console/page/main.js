@@ -1,21 +1,46 @@
 // The entry point of the page. It shows the login form if necessary, and then loads the views.
 
 import { get, post, request, session, settled, statusOf } from './common/api.js';
-import { $, findAll, valuesOf } from './common/dom.js';
+import { $, fill, findAll, h, valuesOf } from './common/dom.js';
 import { replace, state, update, watch } from './common/state.js';
 import { messageOf, required } from './common/values.js';
+
+/** Loads the page with the new login. In a frame, the browser may have refused the cookie. */
+async function enter() {
+    if (window === top || (await get('session')).authenticated) return location.reload();
+    fill(
+        $('login-error'),
+        'Your password is right, but your browser keeps no login in this frame. ',
+        h('a', { href: location.href, target: '_blank' }, 'Open the map in a new tab.'),
+    );
+}
+
+/** Returns the views that work with the user's permissions and grants. The first one is the default. */
+function usableViews() {
+    const { readState, readWorld, writeWorld, administer } = session.permissions;
+    const subscribes = session.topicFilters.length > 0;
+    const isUsable = {
+        now: readState,
+        world: readWorld || writeWorld,
+        live: subscribes,
+        build: subscribes || (readWorld && !session.embedded),
+        rules: administer,
+        operations: administer,
+    };
+    return Object.entries(isUsable).flatMap(([view, usable]) => (usable ? [view] : []));
+}
 
 function login() {
     findAll(document, 'nav, main').forEach((part) => (part.hidden = true));
     $('login').hidden = false;
-    $('login').querySelector('input')?.focus();
+    // A frame must not take the focus from the page around it.
+    if (window === top) $('login').querySelector('input')?.focus();
     $('login').onsubmit = (event) => {
         event.preventDefault();
         const { user, password } = valuesOf($('login'));
-        post('session', { user, password }).then(
-            () => location.reload(),
-            (error) => ($('login-error').textContent = error.message),
-        );
+        post('session', { user, password })
+            .then(enter)
+            .catch((error) => ($('login-error').textContent = error.message));
     };
 }
 
@@ -39,16 +64,8 @@ async function start() {
     const nav = required(document.querySelector('nav'));
     const tabs = [...nav.querySelectorAll('button')];
     tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', range: '' })));
-    const { readState, readWorld } = session.permissions;
-    if (state.view === 'now' && !readState) replace({ view: readWorld ? 'world' : 'live' });
-    // The default topic filter would be refused if the user may subscribe only to some topics.
-    const [granted = '#'] = session.topicFilters;
-    if (state.topic === '#' && !session.topicFilters.includes('#')) replace({ topic: granted });
-    watch(['view'], () => {
-        if (!tabs.some((tab) => tab.value === state.view)) replace({ view: 'now' });
-        tabs.forEach((tab) => (tab.ariaCurrent = String(tab.value === state.view)));
-        for (const part of findAll(document, '[data-views]')) part.hidden = !part.dataset.views?.includes(state.view);
-    });
+    const views = usableViews();
+    tabs.forEach((tab) => (tab.hidden = !views.includes(tab.value)));
     $('user').textContent = session.user ?? '';
     Object.assign($('logout'), {
         hidden: !session.secured || (session.authenticated && !session.canLogOut),
@@ -56,20 +73,39 @@ async function start() {
         onclick: () =>
             !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),
     });
+    if (views.length === 0) {
+        $('starting').textContent = 'There is nothing to show. To see the map, ask for the permission read-state.';
+        return;
+    }
+    // The default topic filter would be refused if the user may subscribe only to some topics.
+    const [granted = '#'] = session.topicFilters;
+    if (state.topic === '#' && !session.topicFilters.includes('#')) replace({ topic: granted });
+    watch(['view'], () => {
+        if (!views.includes(state.view)) replace({ view: views[0] });
+        tabs.forEach((tab) => (tab.ariaCurrent = String(tab.value === state.view)));
+        for (const part of findAll(document, '[data-views]')) part.hidden = !part.dataset.views?.includes(state.view);
+    });
     await Promise.all([
         import('./now/now.js'),
         import('./world/world.js'),
-        import('./world/import.js'),
-        import('./builder/builder.js'),
-        import('./live/live.js'),
-        import('./rules/rules.js'),
-        import('./operations/operations.js'),
+        session.permissions.writeWorld && import('./world/import.js'),
+        views.includes('build') && import('./builder/builder.js'),
+        views.includes('live') && import('./live/live.js'),
+        views.includes('rules') && import('./rules/rules.js'),
+        views.includes('operations') && import('./operations/operations.js'),
     ]);
     nav.hidden = false;
 }
 
 try {
     Object.assign(session, await get('session'));
+    // A proxy that decodes paths answers `embed%2F` with the page that may be framed. The relative URLs of that page
+    // would then lead to the API that can write.
+    if (window !== top && !session.embedded) throw new Error('Only embed/ works in a frame, so correct its URL.');
+    if (session.embedded) {
+        document.body.classList.add('embedded');
+        $('user').before($('now-warning'));
+    }
     // A host name without a dot, such as a Compose service name, usually does not resolve on the user's machine.
     if (!/[.:]/.test(session.mqtt.host)) {
         session.mqtt.host = location.hostname;

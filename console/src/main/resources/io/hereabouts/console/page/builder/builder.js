@@ -519,4 +519,5 @@ $('json').addEventListener('input', (event) => {
     isPasted = event instanceof InputEvent && isPaste(event) && $('json').ariaInvalid === 'false';
     evaluate();
 });
+$('watch').hidden = session.topicFilters.length === 0;
 $('watch').onclick = () => update({ view: 'live', live: '1' });

@@ -1,7 +1,7 @@
 // The forms on a card that publish. One sends a message to the clients in an area. The other tests a message from an
 // entity or a position, and can also explain whether the Live view's subscription would receive it ("Why not?").
 
-import { post } from '../common/api.js';
+import { post, session } from '../common/api.js';
 import { h, valuesOf } from '../common/dom.js';
 import { liveClient } from '../live/live.js';
 import { standingMessages } from './standing.js';
@@ -34,9 +34,9 @@ const point = (at) => `POINT (${at.join(' ')})`;
  * @param {number[]} at
  */
 export function movePublisher(card, at) {
-    const input = /** @type {HTMLInputElement} */ (card.querySelector('[name=location]'));
+    const input = /** @type {HTMLInputElement | null} */ (card.querySelector('[name=location]'));
     // Setting the default value leaves a location that the user has typed unchanged.
-    if (input !== document.activeElement) input.defaultValue = point(at);
+    if (input && input !== document.activeElement) input.defaultValue = point(at);
 }
 
 /** @param {Publication} publication */
@@ -102,17 +102,20 @@ export function sender(id) {
             outcome,
         ),
     );
-    return [standing.element, form];
+    return [standing.element, session.canPublish && form];
 }
 
 /**
  * Returns the collapsed form for the entity `id` or the position `at`. Enter in a field only asks "Why not?".
  * Publishing needs a click on its own button, because it changes the state of a real vehicle for all subscribers.
+ * Returns null if the user may do neither.
  *
  * @param {string | undefined} id
  * @param {number[] | null | undefined} at
  */
 export function publisher(id, at) {
+    const subscribes = session.topicFilters.length > 0;
+    if (!subscribes && !session.canPublish) return null;
     const outcome = h('div.list', { role: 'status' });
     const show = answerIn(outcome);
     /** @param {EventOf<HTMLFormElement, 'submit'>} event */
@@ -136,7 +139,11 @@ export function publisher(id, at) {
             ),
             field('Payload', 'payload', draft.payload),
             field('Location', 'location', at ? point(at) : ''),
-            h('div.row', h('button.primary', 'Why not?'), h('button', { value: 'publish' }, 'Publish')),
+            h(
+                'div.row',
+                h('button.primary', { hidden: !subscribes, disabled: !subscribes }, 'Why not?'),
+                session.canPublish && h('button', { value: 'publish' }, 'Publish'),
+            ),
             outcome,
         ),
     );

@@ -51,9 +51,12 @@ export function historySection(title, content) {
     const element = h(
         'section.stack.history',
         { hidden: true, ariaLabel: 'History' },
-        session.permissions.readHistory
-            ? [h('div.heading', title, zone, reset), picker.element, notices, content.elements]
-            : h('p.hint', 'To see tracks, charts, visits and events, ask for the permission read-history.'),
+        session.permissions.readHistory && [
+            h('div.heading', title, zone, reset),
+            picker.element,
+            notices,
+            content.elements,
+        ],
     );
 
     /** @param {number | null} time the time that the user is looking at, or null for the present */

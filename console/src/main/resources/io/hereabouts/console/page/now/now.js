@@ -82,8 +82,9 @@ function row({ id, properties }) {
 const nothingYet = () =>
     h(
         'div.empty.stack',
-        h('p', 'No entity has published yet. Vehicles and sensors appear here as soon as one does. Try:'),
-        h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
+        h('p', 'No entity has published yet. Vehicles and sensors appear here as soon as one does.'),
+        session.canPublish &&
+            h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
         session.permissions.administer &&
             h('p', `Or let a device publish to ${session.mqtt.host}:${session.mqtt.port}, and set it up here.`),
         session.permissions.writeWorld && h('p', 'To add your own places, drop a CSV or GeoJSON file on this page.'),
@@ -205,8 +206,7 @@ function search() {
     findPlaces();
 }
 
-if (!session.permissions.readHistory)
-    fill($('now-events'), h('p.hint', 'To see events here, ask for the permission read-history.'));
+$('now-events-title').hidden = !session.permissions.readHistory;
 
 if (session.permissions.readState) {
     $('now-search').oninput = $('now-silent').onchange = $('now-alarmed').onchange = search;
@@ -220,7 +220,4 @@ if (session.permissions.readState) {
         $('map').addEventListener(type, () => (mayFit = false), { passive: true });
     watch(['entity'], () => (mayFit &&= !state.entity));
     watch(['view', 'entity'], refresh);
-} else {
-    $('now-search').disabled = $('now-silent').disabled = $('now-alarmed').disabled = true;
-    fill($('now-list'), h('p.empty', 'To see vehicles and sensors here, ask for the permission read-state.'));
 }

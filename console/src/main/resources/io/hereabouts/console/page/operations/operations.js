@@ -425,13 +425,9 @@ const refresh = () =>
     state.view === 'operations' &&
     (refreshClient?.() ?? Promise.all([refreshCluster(), listClients().catch(listFailed)]));
 
-if (session.permissions.administer) {
-    $('client-search').oninput = () => turnTo(pages.slice(0, 1));
-    $('retained-filter').oninput = () => listRetainedSoon(['']);
-    watch(['view'], () => state.view === 'operations' && listRetainedSoon(['']));
-    watch(['view'], poll(2000, refresh));
-    // The browser's Back button can leave this view while the dialog is open, so the dialog closes with the view.
-    watch(['view'], () => $('dialog').close());
-} else {
-    fill($('operations'), h('p.empty', 'To see edges and clients, ask for the permission administer.'));
-}
+$('client-search').oninput = () => turnTo(pages.slice(0, 1));
+$('retained-filter').oninput = () => listRetainedSoon(['']);
+watch(['view'], () => state.view === 'operations' && listRetainedSoon(['']));
+watch(['view'], poll(2000, refresh));
+// The browser's Back button can leave this view while the dialog is open, so the dialog closes with the view.
+watch(['view'], () => $('dialog').close());

@@ -291,7 +291,7 @@ function render() {
 }
 
 const refresh = poll(3000, async () => {
-    if (state.view !== 'rules' || !session.permissions.administer) return;
+    if (state.view !== 'rules') return;
     const { error } = await settled(loadRules());
     patch($('rules-error'), error && `This page is not up to date. ${error.message}`);
     render();
@@ -299,31 +299,27 @@ const refresh = poll(3000, async () => {
 
 // The events have a poll of their own, so that the rules do not depend on the history database.
 const refreshEvents = poll(3000, async () => {
-    if (state.view !== 'rules' || !session.permissions.administer || !session.permissions.readHistory) return;
+    if (state.view !== 'rules' || !session.permissions.readHistory) return;
     const { value, error } = await settled(get('events', { perRule: MAX_EVENTS, limit: 1000 }));
     events = value?.events ?? null;
     eventWarnings = value?.warnings ?? [`Cannot read the events: ${error?.message}`];
     if (book.version != null) render();
 });
 
-if (session.permissions.administer) {
-    $('rules-search').oninput = render;
-    $('rules-text').onclick = () => reporting(editText());
-    $('rules-new').onclick = () => {
-        const { close } = sheet(
-            'New rule',
-            kinds(() => close()),
-        );
-    };
-    watch(['view'], refresh);
-    watch(['view'], refreshEvents);
-    watch(['view'], dismiss);
-    rulesSaved.listen((outcome) => {
-        if (state.view !== 'rules') return;
-        tests.clear();
-        render();
-        tell(outcome, 'good');
-    });
-} else {
-    fill($('rules'), h('p.empty', 'To see and change the rules, ask for the permission administer.'));
-}
+$('rules-search').oninput = render;
+$('rules-text').onclick = () => reporting(editText());
+$('rules-new').onclick = () => {
+    const { close } = sheet(
+        'New rule',
+        kinds(() => close()),
+    );
+};
+watch(['view'], refresh);
+watch(['view'], refreshEvents);
+watch(['view'], dismiss);
+rulesSaved.listen((outcome) => {
+    if (state.view !== 'rules') return;
+    tests.clear();
+    render();
+    tell(outcome, 'good');
+});

@@ -369,14 +369,9 @@ form.addEventListener('submit', (event) => {
 });
 addEventListener('beforeunload', (event) => isUnsaved() && event.preventDefault());
 
-if (session.permissions.readWorld) {
+if (session.permissions.readWorld && session.permissions.writeWorld) {
     const tools = Object.entries(TYPES).map(([label, type]) =>
         h('button', { title: `Draw a ${label.toLowerCase()}`, onclick: () => open({ type }) }, label),
     );
-    fill(
-        $('draw'),
-        session.permissions.writeWorld
-            ? [h('h2', 'Draw'), tools]
-            : h('p.hint', 'To draw and edit entities, ask for the permission write-world.'),
-    );
+    fill($('draw'), h('h2', 'Draw'), tools);
 }

@@ -1,7 +1,7 @@
 // Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
 // again after each correction of the options. The world changes only when the user presses Import.
 
-import { get, post, request, session } from '../common/api.js';
+import { get, post, request } from '../common/api.js';
 import { $, fill, focused, h, help } from '../common/dom.js';
 import { fitDegrees, geoJson, overlay } from '../map/map.js';
 import { editStarted, worldWritten } from '../common/signals.js';
@@ -160,7 +160,6 @@ function open(files) {
     render();
     panel.focus();
     run(job, async (signal) => {
-        if (!session.permissions.writeWorld) throw new Error('To import a file, ask for the permission write-world.');
         if (files.length > 1) throw new Error('Drop one file at a time.');
         showProgress({ step: 'receiving' });
         job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
@@ -540,7 +539,7 @@ addEventListener('pagehide', close);
 // The import panel closes when the user edits an entity, because it would hide that form.
 editStarted.listen(() => current?.isImporting || close());
 
-$('import-choose').hidden = !session.permissions.writeWorld;
+$('import-choose').hidden = false;
 $('import-choose').onclick = () => $('import-file').click();
 $('import-file').onchange = () => {
     open([...required($('import-file').files)]);

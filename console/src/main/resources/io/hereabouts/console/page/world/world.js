@@ -134,12 +134,14 @@ function render() {
         $('categories'),
         world.entities
             ? branches('')
-            : h(
-                  'p.empty',
-                  'The world is empty. Drop a CSV, GeoJSON, GTFS or OpenStreetMap file on this page, or run ',
-                  h('code', 'hereabouts world import FILE'),
-                  '. Geofences work without one.',
-              ),
+            : !session.permissions.writeWorld
+              ? h('p.empty', 'The world is empty.')
+              : h(
+                    'p.empty',
+                    'The world is empty. Drop a CSV, GeoJSON, GTFS or OpenStreetMap file on this page, or run ',
+                    h('code', 'hereabouts world import FILE'),
+                    '. Geofences work without one.',
+                ),
     );
 }
 
@@ -240,7 +242,6 @@ if (session.permissions.readWorld) {
     worldWritten.listen(refresh);
     worldWritten.listen(showSaved);
 } else {
-    $('search').disabled = true;
-    $('live-without-world').hidden = false;
-    fill($('categories'), h('p.empty', 'To see the world, ask for the permission read-world. Live works without it.'));
+    $('search').hidden = true;
+    fill($('categories'), h('p.empty', 'To see the world, ask for the permission read-world.'));
 }
