@@ -110,6 +110,20 @@ public final class Browser implements AutoCloseable {
         driver.get(link);
     }
 
+    /** Opens a page, adds a frame with the given URL to it, and directs the following calls to that frame. */
+    void openFramed(String page, String framed) {
+        driver.get("about:blank");
+        driver.get(page);
+        Object frame = driver.executeScript(
+                """
+                const frame = Object.assign(document.createElement('iframe'), {src: arguments[0], width: 900, height: 700});
+                document.body.append(frame);
+                return new Promise((resolve) => (frame.onload = () => resolve(frame)));
+                """,
+                framed);
+        driver.switchTo().frame((WebElement) frame);
+    }
+
     /** Waits until the URL contains the text, and then reloads the page. */
     void reloadWith(String text) {
         hasUrlWith(text);

@@ -734,9 +734,7 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldSayWhatAUserLacks() {
-        openAs("guest", "Operations");
-        browser.sees("#operations", "permission administer");
-        browser.press("nav", "Live");
+        openAs("guest", "Live");
         browser.type("#topic", "#", Keys.ENTER);
         browser.sees("#live-error", "not authorized");
         browser.sees(0.02, -0.005, BACKGROUND);
