@@ -225,7 +225,7 @@ class ConsoleTest {
                 .hasMessageContaining("console.url: expected");
     }
 
-    /** Tries each method that writes at each path of the API, and returns the requests that are not refused for that. */
+    /** Tries each writing method at each path of the API, and returns the requests that get past the policy. */
     private List<String> admittedWrites(String prefix, String origin, String expectedHeader) throws IOException {
         List<String> admitted = new ArrayList<>();
         for (var path :

@@ -88,8 +88,8 @@ public final class OriginPolicy implements Handler {
     }
 
     /**
-     * Returns what precedes {@code /api} or {@code /ogc} in the links of a response. That is {@code console.url}, except
-     * for a caller that uses one of {@code console.allowed-hosts}, which may not reach that URL.
+     * Returns what precedes {@code /api} or {@code /ogc} in the links of a response. That is {@code console.url},
+     * except for a caller that uses one of {@code console.allowed-hosts}, which may not reach that URL.
      */
     public static String baseOfLinks(Context http) {
         return Objects.requireNonNull(http.attribute(BASE_OF_LINKS));

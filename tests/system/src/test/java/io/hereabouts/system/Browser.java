@@ -116,7 +116,8 @@ public final class Browser implements AutoCloseable {
         driver.get(page);
         Object frame = driver.executeScript(
                 """
-                const frame = Object.assign(document.createElement('iframe'), {src: arguments[0], width: 900, height: 700});
+                const frame = document.createElement('iframe');
+                Object.assign(frame, {src: arguments[0], width: 900, height: 700});
                 document.body.append(frame);
                 return new Promise((resolve) => (frame.onload = () => resolve(frame)));
                 """,

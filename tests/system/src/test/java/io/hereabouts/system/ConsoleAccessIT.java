@@ -162,6 +162,8 @@ class ConsoleAccessIT {
             browser.openFramed(origin(host), url + "embed" + AT_THE_VAN + "&view=rules");
             logIn("admin");
             browser.sees("#inspector", MARKUP, "History");
+            assertThat(browser.evaluate("document.querySelector('#inspector').offsetLeft < 20"))
+                    .isEqualTo("true");
             browser.seesOnMap(ROAD);
             assertThat(browser.text("body")).doesNotContain("World", "Rules", "Test a message", "Forget");
             assertThat(acceptsFiles()).isFalse();
@@ -309,9 +311,10 @@ class ConsoleAccessIT {
                         (() => {
                             const dataTransfer = new DataTransfer();
                             dataTransfer.items.add(new File([], 'zones.csv'));
-                            const isIgnored = dispatchEvent(new DragEvent('dragover', {dataTransfer, cancelable: true}));
+                            const drag = new DragEvent('dragover', {dataTransfer, cancelable: true});
+                            dispatchEvent(drag);
                             dispatchEvent(new DragEvent('dragleave'));
-                            return !isIgnored;
+                            return drag.defaultPrevented;
                         })()"""));
     }
 

@@ -56,7 +56,8 @@ let opener = null;
 function open(title, ...content) {
     if (!$('inspector').contains(document.activeElement)) opener = focused();
     fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
-    $('inspector').focus({ preventScroll: true });
+    // A frame must not take the focus from the page around it.
+    if (!session.embedded || document.hasFocus()) $('inspector').focus({ preventScroll: true });
     // On a phone, the card is directly below the map, so scrolling to the top brings it into view.
     $('workspace').scrollTop = 0;
 }
