@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { age, clock, now, synchronize } from '#page/common/time.js';
+import { age, clock, clockOfField, now, synchronize, timeOfField } from '#page/common/time.js';
 
 const NOON = new Date(2026, 4, 4, 12).getTime();
 
@@ -30,5 +30,19 @@ describe('time.js', () => {
         assert.equal(clock(NOON), '12:00:00');
         assert.match(clock(new Date(2020, 4, 4, 12).toISOString()), /^4 May 2020.*12:00:00$/);
         assert.equal(clock('soon'), 'an unknown time');
+    });
+
+    it('should recognize the times among the fields of a payload', (test) => {
+        stopClock(test);
+        for (const name of ['last_reported', 'tst', 'gps.Timestamp', 'createdAt', 'fixTime', 'time_ms'])
+            for (const value of [NOON / 1000, NOON]) assert.equal(clockOfField(name, value), '12:00:00', name);
+        assert.equal(timeOfField('any', '2023-08-11T10:00:00+02:00'), 1691740800_000);
+    });
+
+    it('should take no counter, duration or other text for a time', () => {
+        for (const name of ['odometer', 'watts', 'lat', 'uptime', 'run_time', 'station_id'])
+            assert.equal(clockOfField(name, 1691740800), undefined, name);
+        for (const value of [0, 3600, 5e9, true, null, '1691740800', '2023-08-11T10:00', '2023-13-11T10:00Z'])
+            assert.equal(clockOfField('time', value), undefined, `${value}`);
     });
 });

@@ -36,6 +36,41 @@ export function clock(time) {
     return (date.toDateString() === new Date(now()).toDateString() ? CLOCK : DATE).format(date);
 }
 
+const TIME_NAME = /\b(time(stamp)?|date(time)?|ts|tst|epoch|reported|updated?|modified|created|seen|since|until|at)$/;
+const DURATION_NAME = /\b(up|run|running|idle|elapsed|total|operating) time$/;
+const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/;
+
+/**
+ * Returns the time in a field of a payload in milliseconds since 1970, or undefined if the field is no time. A text is
+ * a time if it is in ISO 8601 with a time zone. A number needs a name such as `last_reported` or `createdAt`, and must
+ * be the seconds or milliseconds of a time between the years 2001 and 2100, so that a meter reading stays a number.
+ *
+ * @param {string} path such as `position.timestamp`
+ * @param {unknown} value
+ */
+export function timeOfField(path, value) {
+    if (typeof value === 'string') return (ISO_TIME.test(value) && Date.parse(value)) || undefined;
+    if (typeof value !== 'number') return undefined;
+    const time = [value * 1000, value].find((millis) => millis >= 1e12 && millis < Date.UTC(2100));
+    if (time === undefined) return undefined;
+    const words = path
+        .replace(/(?<=[a-z])(?=[A-Z])|[^a-zA-Z]+/g, ' ')
+        .toLowerCase()
+        .replace(/ (ms|millis|s|seconds|utc|unix)$/, '');
+    return TIME_NAME.test(words) && !DURATION_NAME.test(words) ? time : undefined;
+}
+
+/**
+ * Formats a field of a payload like `clock` if it is a time, and returns undefined otherwise.
+ *
+ * @param {string} path
+ * @param {unknown} value
+ */
+export function clockOfField(path, value) {
+    const time = timeOfField(path, value);
+    return time === undefined ? undefined : clock(time);
+}
+
 /**
  * Formats the time elapsed since `time` in its largest unit, such as `12 s`, `5 min` or `3 d`. Without a valid time,
  * the result is `never`.
