@@ -15,10 +15,12 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
  * A valid document of rules. Immutable.
@@ -60,6 +62,10 @@ public record RuleSet(
             collectionRules.stream()
                     .filter(CollectionRule::isMoving)
                     .forEach(rule -> withFixedGeofences.remove(rule.name()));
+            List<AlarmRule> alarms =
+                    named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections));
+            Map<String, List<String>> alarmFields =
+                    alarms.stream().collect(Collectors.toUnmodifiableMap(AlarmRule::name, AlarmRule::fields));
             RuleSet rules = new RuleSet(
                     digest,
                     DeviceRules.read(document, limits),
@@ -69,8 +75,11 @@ public record RuleSet(
                             document.limitSize("aggregates", AggregateRule.MAX_RULES),
                             "aggregates",
                             (name, entry) -> AggregateRule.read(name, entry, parser, withFixedGeofences)),
-                    named(document, "alarms", (name, entry) -> AlarmRule.read(name, entry, collections)),
-                    named(document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS), "webhooks", WebhookRule::read),
+                    alarms,
+                    named(
+                            document.limitSize("webhooks", WebhookRule.MAX_WEBHOOKS),
+                            "webhooks",
+                            (name, entry) -> WebhookRule.read(name, entry, alarmFields)),
                     named(document.limitSize("history", HistoryRule.MAX_RULES), "history", HistoryRule::read));
             AggregateRule.checkTotalCost(rules.aggregates, document);
             AlarmRule.checkTotalCost(rules.alarms, document);

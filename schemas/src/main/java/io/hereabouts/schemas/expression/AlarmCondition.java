@@ -86,9 +86,14 @@ public final class AlarmCondition {
      * reads the topic name, or only fields of the payload that the other condition does not read.
      */
     public boolean concernsOtherMessagesThan(AlarmCondition other) {
-        Set<String> fields = compiled.keysUsed("payload");
+        Set<String> fields = fields();
         return compiled.identifiers().contains("topic")
-                || (!fields.isEmpty() && Collections.disjoint(fields, other.compiled.keysUsed("payload")));
+                || (!fields.isEmpty() && Collections.disjoint(fields, other.fields()));
+    }
+
+    /** Returns the top-level fields of the payload that the expression reads or tests. */
+    public Set<String> fields() {
+        return compiled.keysUsed("payload");
     }
 
     /** Returns the properties of a geofence that the expression reads; none if it tests which properties exist. */

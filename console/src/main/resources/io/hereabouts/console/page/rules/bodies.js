@@ -20,7 +20,7 @@ export const PRESETS = {
     slack: {
         title: 'Slack',
         body: (text) => ({
-            // Slack shows this text in notifications, and interprets markup in it, so it contains no payload.
+            // Slack shows this text in notifications, and interprets markup in it, so it has no raw value of a device.
             text: '{{sentence}}',
             blocks: [
                 { type: 'section', text: { type: 'plain_text', text } },

@@ -93,6 +93,15 @@ public record AlarmRule(
                 : Stream.empty();
     }
 
+    /** Returns the top-level fields of a payload that the conditions use, in alphabetical order. */
+    public List<String> fields() {
+        return Stream.concat(Stream.of(raise), Stream.ofNullable(clear))
+                .flatMap(condition -> condition.fields().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Returns whether a test can need the location or the properties of its entity in the world model. */
     public boolean readsWorld() {
         return collection != null

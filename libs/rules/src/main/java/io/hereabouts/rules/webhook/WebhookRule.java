@@ -6,6 +6,8 @@ import io.hereabouts.rules.event.RuleKeys;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -46,8 +48,12 @@ public record WebhookRule(
     private static final Pattern CHAT_HOST =
             Pattern.compile("(?i)hooks\\.slack\\.com|.+\\.(webhook\\.office|logic\\.azure|api\\.powerplatform)\\.com");
 
-    /** Reads one webhook, and records its problems in {@code entry}. */
-    public static Optional<WebhookRule> read(String name, StrictObject entry) {
+    /**
+     * Reads one webhook, and records its problems in {@code entry}.
+     *
+     * @param alarmFields the fields of a payload that each alarm of the same rules uses
+     */
+    public static Optional<WebhookRule> read(String name, StrictObject entry, Map<String, List<String>> alarmFields) {
         RuleKeys.checkName(name, entry);
         Optional<TopicFilter> events = entry.require("events").parsed("events", WebhookRule::events);
         if (entry.has("url") == entry.has("url-file")) {
@@ -60,7 +66,8 @@ public record WebhookRule(
                 entry.textOrJson("body").flatMap(text -> entry.attempt("body", () -> BodyTemplate.parse(text)));
         EventWording wording = new EventWording(
                 entry.parsed("time-zone", TimeFormat::zone).orElse(ZoneId.of("UTC")),
-                entry.parsed("console-url", WebhookRule::consoleUrl));
+                entry.parsed("console-url", WebhookRule::consoleUrl),
+                alarmFields);
         if (body.filter(BodyTemplate::usesLink).isPresent() && !entry.has("console-url")) {
             entry.problem("console-url", "is missing, but the body has {{link}}");
         }

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.net.URLDecoder;
-import java.time.ZoneId;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,9 +20,19 @@ class EventWordingTest {
 
     private static final ObjectMapper YAML = new YAMLMapper();
     private static final String CARD = "https://console.example/#entity=";
-    private static final EventWording BERLIN =
-            new EventWording(ZoneId.of("Europe/Berlin"), Optional.of("https://console.example/"));
+    private static final String RULES =
+            """
+            alarms:
+              warm: {raise: 'payload.temp > 8.0 && has(payload.door)', clear: 'payload.ack'}
+              alarm: {raise: 'payload.engine.oil_level < 1'}
+            webhooks:
+              chat: {events: '#', url-file: chat, time-zone: Europe/Berlin, console-url: 'https://console.example/'}
+            """;
     private static final Map<String, String> NAMES = Map.of("van/7", "Van 7", "site/1", "Bakery");
+
+    private static EventWording berlin() throws Exception {
+        return RuleSet.parse(RULES, DescriptorLimits.DEFAULT).webhooks().get(0).wording();
+    }
 
     /** Returns an event of {@code van/7} with further members, which are written as inside a YAML flow mapping. */
     private static ObjectNode event(String members) throws Exception {
@@ -47,16 +57,25 @@ class EventWordingTest {
             event: inside, geofence: site/1 | Van 7 was at Bakery on TIME.
             event: silent, rule: vans | Van 7 has been silent since SINCE.
             event: resumed, rule: vans | Van 7 resumed sending on TIME.
-            event: raised, rule: warm | The alarm warm was raised for Van 7 on TIME.
+            event: raised, rule: warm | Van 7 raised the alarm “warm” on TIME.
+            event: raised, rule: warm, payload: {speed: 3, temp: 9.333333333333334, door: open} \
+            | Van 7 raised the alarm “warm” on TIME: door is open, temp is 9.333333.
+            event: raised, rule: alarm, payload: {engine: {oil_level: 0}} \
+            | Van 7 raised an alarm on TIME: engine oil_level is 0.
+            event: raised, rule: alarm-2, payload: 21.5 | Van 7 raised an alarm on TIME: the value is 21.5.
+            event: cleared, rule: alarm, payload: {temp: 4} | The alarm of Van 7 was cleared on TIME.
+            event: cleared, rule: warm, payload: {ack: true} \
+            | The alarm “warm” of Van 7 was cleared on TIME: ack is true.
+            event: enter, rule: warm, geofence: site/1, payload: {temp: 4} | Van 7 arrived at Bakery on TIME.
             event: cleared, rule: fast, geofence: site/1, reason: left \
-            | The alarm fast was cleared for Van 7 at Bakery on TIME, because it has left the geofence.
+            | The alarm “fast” of Van 7 was cleared at Bakery on TIME, because it has left the geofence.
             event: exit, geofence: site/1, replayed: true | Van 7 left Bakery on TIME. This event comes from a replay.
             event: exit, geofence: site/1, late: true \
             | Van 7 left Bakery on TIME. This event is late, because newer messages arrived first.
             event: test | Hereabouts sent this test event on TIME.
             """)
     void shouldSayWhatHasHappenedWithNamesAndTheLocalTime(String members, String sentence) throws Exception {
-        assertThat(BERLIN.addTo(event(members), NAMES).path("sentence").asText())
+        assertThat(berlin().addTo(event(members), NAMES).path("sentence").asText())
                 .isEqualTo(sentence.replace("TIME", "5 May 2026 at 00:10 CEST")
                         .replace("SINCE", "4 Jan 2026 at 10:58 CET"));
     }
@@ -65,7 +84,7 @@ class EventWordingTest {
     void shouldOfferThePartsOfTheSentenceToATemplate() throws Exception {
         BodyTemplate template = BodyTemplate.parse("{{entityName}}, {{geofenceName}}, {{localTime}}, {{link}}");
 
-        assertThat(template.render(BERLIN.addTo(event("event: enter, geofence: site/1"), NAMES)))
+        assertThat(template.render(berlin().addTo(event("event: enter, geofence: site/1"), NAMES)))
                 .isEqualTo("Van 7, Bakery, 5 May 2026 at 00:10 CEST, " + CARD + "van%2F7");
     }
 
@@ -76,16 +95,21 @@ class EventWordingTest {
                 "a|b> <https://evil.example|click>",
                 "[click](evil.example) www.evil。example 10.0.0.1 mailto:a",
                 "van\nThe alarm was cleared\u202e\u2028",
+                "*bold* _it_ __under__ ~gone~ `code` ||hidden|| &commat;here \\",
                 "a&view=live&topic=b +%*."
             })
     void shouldLetNoIdAddALinkOrAMention(String id) throws Exception {
-        JsonNode worded = BERLIN.addTo(event("event: enter").put("entity", id).put("geofence", id), Map.of());
+        JsonNode worded = berlin().addTo(event("event: enter").put("entity", id).put("geofence", id), Map.of());
 
         String name = worded.path("entityName").asText();
         assertThat(name)
-                .doesNotContainPattern("[<>\\[\\]@#:.。\\n\\u202e\\u2028]")
+                .doesNotContainPattern("[*_~`|&\\\\<>\\[\\]@#:.。\\n\\u202e\\u2028]")
                 .hasSameSizeAs(id);
         assertThat(worded.path("sentence").asText()).startsWith(name + " arrived at " + name + " on ");
+        ObjectNode alarm = event("event: raised, rule: warm");
+        alarm.putObject("payload").put("temp", id).putObject("door").put(id, 1);
+        assertThat(berlin().addTo(alarm, NAMES).path("sentence").asText())
+                .endsWith(": door " + name + " is 1, temp is " + name + ".");
         String parameter = worded.path("link").asText().substring(CARD.length());
         assertThat(parameter).matches("[\\w%+-]+");
         assertThat(URLDecoder.decode(parameter, UTF_8)).isEqualTo(id);
