@@ -2,10 +2,8 @@
 // OpenStreetMap only after the user has asked for it. OriginPolicy.java allows images from that server.
 
 import { session } from '../common/api.js';
-import { categories } from '../map/categories.js';
 import { $, h } from '../common/dom.js';
 import { map } from '../map/map.js';
-import { worldChanged } from '../common/signals.js';
 
 const SERVER = 'tile.openstreetmap.org';
 const CHOICE = 'streets';
@@ -77,11 +75,7 @@ if (session.backgroundTiles) {
     const attributions = h('span', session.backgroundAttribution).outerHTML;
     layer.setSource(new ol.source.XYZ({ url: session.backgroundTiles, attributions }));
 } else {
-    // A world model with roads and buildings, such as that of the demo, is a street map already.
-    worldChanged.listen(() => {
-        $('streets').hidden = !layer.getSource() && categories.has('road') && categories.has('building');
-    });
-    $('streets').hidden = session.permissions.readWorld;
+    $('streets').hidden = false;
     $('streets-switch').onclick = () => show(!layer.getSource());
     show(withStorage((storage) => storage.getItem(CHOICE)) === 'true');
 }
