@@ -312,6 +312,11 @@ final class Upload {
             limitsFeatures = false;
         }
 
+        /** Returns the time that GDAL may take. It is generous, because it includes waiting for a processor. */
+        Duration gdalTimeout() {
+            return Duration.ofSeconds(2 * maxSeconds);
+        }
+
         void beginWriting() {
             requireCurrent();
             progress = new Progress("writing", 0);
@@ -326,7 +331,7 @@ final class Upload {
             }
         }
 
-        private void requireCurrent() {
+        void requireCurrent() {
             if (!equals(currentReading.get())) {
                 throw new HttpStatusException(409, "The upload was deleted, or a later request is reading it.");
             }

@@ -6,18 +6,23 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
+import io.hereabouts.table.Names;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.ImportSummary;
+import io.hereabouts.world.importing.UntrustedGisFile;
+import io.hereabouts.world.importing.UntrustedGisFile.Converted;
 import io.hereabouts.world.importing.guess.ImportChoices;
 import io.hereabouts.world.importing.guess.ImportGuess;
 import io.hereabouts.world.importing.guess.ImportOption;
 import io.hereabouts.world.importing.manifest.FileFormats.Format;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +38,14 @@ import org.jspecify.annotations.Nullable;
  * it in parts, previews it as often as needed, and imports it. With these steps, the permission and the size are
  * checked before any content is sent, and no request needs a higher size limit than other requests.
  *
- * <p>Uploads are never passed to GDAL, because some of its formats can refer to other files and URLs. Thread-safe.
+ * <p>Only {@link UntrustedGisFile} passes an upload to GDAL, because some of GDAL's formats can refer to other files and
+ * URLs. Thread-safe.
  */
 public final class UploadsApi implements AutoCloseable {
 
     private static final int MAX_NAME_LENGTH = 255;
     private static final int MAX_CATEGORIES = 20;
+    private static final String LAYER = "layer";
 
     private record Announcement(@Nullable String name, @Nullable Long size) {}
 
@@ -64,6 +72,7 @@ public final class UploadsApi implements AutoCloseable {
 
     record Preview(
             String format,
+            List<String> layers,
             List<String> columns,
             Map<String, Object> options,
             @Nullable String nameColumn,
@@ -74,6 +83,7 @@ public final class UploadsApi implements AutoCloseable {
 
     private final WorldModel world;
     private final WorldChanges changes;
+    private final Map<String, String> environment;
     private final Uploads uploads = new Uploads();
     private final Shares readings = new Shares("previews and imports", 2, Duration.ofSeconds(30));
     private final long maxEntityBytes = Runtime.getRuntime().maxMemory() / 8;
@@ -84,6 +94,12 @@ public final class UploadsApi implements AutoCloseable {
      * @param changes writes the imported entities; must be thread-safe
      */
     public UploadsApi(WorldModel world, WorldChanges changes) {
+        this(world, changes, System.getenv());
+    }
+
+    /** Creates the endpoints, which look for GDAL on the {@code PATH} of the given environment variables. */
+    UploadsApi(WorldModel world, WorldChanges changes, Map<String, String> environment) {
+        this.environment = environment;
         this.world = world;
         this.changes = changes;
     }
@@ -134,12 +150,14 @@ public final class UploadsApi implements AutoCloseable {
      * guessed.
      */
     private interface Use<T> {
-        T of(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller) throws Exception;
+        T of(ImportGuess guess, @Nullable Converted converted, Upload upload, Upload.Reading reading, Caller caller)
+                throws Exception;
     }
 
     private <T> T read(Request request, Use<T> use) throws Exception {
-        ImportChoices given = choices(request.body(JsonNode.class));
-        return read(upload(request), given, request.caller(), use);
+        JsonNode body = request.body(JsonNode.class);
+        ImportChoices given = choices(body);
+        return read(upload(request), given, body.path(LAYER).textValue(), request.caller(), use);
     }
 
     /**
@@ -147,31 +165,81 @@ public final class UploadsApi implements AutoCloseable {
      *
      * @throws HttpStatusException if the file or the options are refused
      */
-    Preview preview(Upload upload, ImportChoices given, Caller caller) throws Exception {
-        return read(upload, given, caller, this::preview);
+    Preview preview(Upload upload, ImportChoices given, @Nullable String layer, Caller caller) throws Exception {
+        return read(upload, given, layer, caller, this::preview);
     }
 
-    private <T> T read(Upload upload, ImportChoices given, Caller caller, Use<T> use) throws Exception {
+    private <T> T read(Upload upload, ImportChoices given, @Nullable String layer, Caller caller, Use<T> use)
+            throws Exception {
         Upload.Reading reading = upload.newReading();
         Shares.Permit permit = readings.acquire(caller.owner());
         try (permit) {
             ImportGuess guess = ImportGuess.of(upload.content(), upload.name(), given, reading);
             if (guess.format() == Format.OTHER) {
-                throw new HttpStatusException(
-                        415,
-                        "The console reads CSV (.csv, .tsv, .txt), OpenStreetMap, GTFS, JSON arrays, and GeoJSON in"
-                                + " WGS 84 or UTM. This file has another format or coordinate reference system. "
-                                + Upload.USE_THE_COMMAND);
+                return readWithGdal(upload, given, layer, reading, caller, use);
             }
             if (Set.of(Format.OSM_PBF, Format.OSM_XML, Format.GTFS).contains(guess.format())) {
                 reading.disableFeatureSizeLimit();
             }
-            return use.of(guess, upload, reading, caller);
+            return use.of(guess, null, upload, reading, caller);
         } catch (IOException e) {
             throw new HttpStatusException(422, upload.explain(e));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(400, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Converts a layer to GeoJSON, which is then guessed and read within the same limits as any upload. */
+    private <T> T readWithGdal(
+            Upload upload,
+            ImportChoices given,
+            @Nullable String layer,
+            Upload.Reading reading,
+            Caller caller,
+            Use<T> use)
+            throws Exception {
+        Path directory = TemporaryFiles.createDirectory("upload");
+        try {
+            Converted converted = new UntrustedGisFile(directory, Upload.MAX_BYTES, reading::requireCurrent)
+                    .convert(upload.content(), upload.name(), layer, environment, reading.gdalTimeout())
+                    .orElseThrow(() -> new HttpStatusException(
+                            415,
+                            "The console reads CSV (.csv, .tsv, .txt), OpenStreetMap, GTFS, JSON arrays, GeoJSON in"
+                                    + " WGS 84 or UTM, Shapefiles, KML and GeoPackages. This file has another format"
+                                    + " or coordinate reference system. " + commandFor(upload)));
+            // The primary keys of every table are 1, 2, 3 and so on, so layers would replace each other's entities.
+            boolean needsPrefix = converted.hasIds() && !given.hasAny(ImportOption.ID_PREFIX, ImportOption.NUMBER_IDS);
+            ImportChoices choices =
+                    needsPrefix ? given.with(ImportOption.ID_PREFIX, Names.nounOfFile(converted.layer()) + "/") : given;
+            try {
+                ImportGuess guess = ImportGuess.of(converted.geoJson(), converted.layer(), choices, reading);
+                if (guess.format() != Format.GEOJSON) {
+                    throw new IOException("GDAL's result is no valid GeoJSON, or the options are those of a table");
+                }
+                return use.of(guess, converted, upload, reading, caller);
+            } catch (IOException e) {
+                throw new IOException(
+                        String.valueOf(e.getMessage())
+                                .replace(converted.geoJson().toString(), "layer " + converted.layer()),
+                        e);
+            }
+        } catch (UntrustedGisFile.NoGdalException e) {
+            throw new HttpStatusException(
+                    415,
+                    "This format needs GDAL, which is not installed where the console runs. " + commandFor(upload));
+        } catch (UntrustedGisFile.TooLargeException e) {
+            throw new HttpStatusException(413, e.getMessage() + " " + commandFor(upload));
+        } finally {
+            Utils.delete(directory.toFile());
+        }
+    }
+
+    /** Returns the advice to import a file with GDAL by the command, which guesses no ids for such a file. */
+    private static String commandFor(Upload upload) {
+        String name = upload.name().matches("\\w[\\w.-]*") ? upload.name() : "FILE";
+        String arguments = "world import " + name + " --number-ids";
+        return "Where GDAL is installed, run 'hereabouts " + arguments
+                + "'. With Docker Compose, run 'docker compose run --rm cli " + arguments + "'.";
     }
 
     private static ImportChoices choices(JsonNode body) {
@@ -181,6 +249,9 @@ public final class UploadsApi implements AutoCloseable {
         return Request.parsed("options", () -> {
             Map<ImportOption, String> values = new EnumMap<>(ImportOption.class);
             body.forEachEntry((key, value) -> {
+                if (key.equals(LAYER) && value.isTextual()) {
+                    return;
+                }
                 ImportOption option = ImportOption.of(key);
                 if (!(option.isFlag() ? value.isBoolean() : value.isTextual())) {
                     throw new IllegalArgumentException(
@@ -196,7 +267,8 @@ public final class UploadsApi implements AutoCloseable {
      * Reads the file without importing it. A read error of a CSV file is reported inside the preview instead of as an
      * HTTP error, because the user needs the preview's columns to choose other options.
      */
-    private Preview preview(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller)
+    private Preview preview(
+            ImportGuess guess, @Nullable Converted converted, Upload upload, Upload.Reading reading, Caller caller)
             throws WorldUnavailableException, IOException {
         String problem = guess.problem().map(Upload::shorten).orElse(null);
         UploadedEntities read = UploadedEntities.NONE;
@@ -211,8 +283,12 @@ public final class UploadsApi implements AutoCloseable {
         Map<String, Object> options = new LinkedHashMap<>();
         guess.choices().values().forEach((option, value) -> options.put(option.key(), option.isFlag() ? true : value));
         String format = guess.format().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (converted != null) {
+            options.put(LAYER, converted.layer());
+        }
         return new Preview(
-                format,
+                converted == null ? format : "gdal",
+                converted == null ? List.of() : converted.layers(),
                 guess.columns(),
                 options,
                 guess.nameColumn().orElse(null),
@@ -222,7 +298,9 @@ public final class UploadsApi implements AutoCloseable {
                 read.sample());
     }
 
-    private Outcome write(ImportGuess guess, Upload upload, Upload.Reading reading, Caller caller) throws Exception {
+    private Outcome write(
+            ImportGuess guess, @Nullable Converted converted, Upload upload, Upload.Reading reading, Caller caller)
+            throws Exception {
         if (guess.problem().isPresent()) {
             throw new HttpStatusException(422, Upload.shorten(guess.problem().get()));
         }

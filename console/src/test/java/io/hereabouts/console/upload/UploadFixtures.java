@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Builds files, and previews them as the console does. */
 final class UploadFixtures {
@@ -25,11 +26,16 @@ final class UploadFixtures {
     private UploadFixtures() {}
 
     static UploadsApi.Preview preview(String name, byte[] content) throws Exception {
+        return preview(name, content, null, System.getenv());
+    }
+
+    static UploadsApi.Preview preview(
+            String name, byte[] content, @Nullable String layer, Map<String, String> environment) throws Exception {
         Upload upload = new Upload("ada", name, content.length);
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-                UploadsApi api = new UploadsApi(world, changes -> {})) {
+                UploadsApi api = new UploadsApi(world, changes -> {}, environment)) {
             upload.append(0, content);
-            return api.preview(upload, new ImportChoices(Map.of()), WRITER);
+            return api.preview(upload, new ImportChoices(Map.of()), layer, WRITER);
         } finally {
             upload.delete();
         }

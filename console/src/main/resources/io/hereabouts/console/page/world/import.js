@@ -6,6 +6,7 @@ import { $, fill, focused, h, help } from '../common/dom.js';
 import { fitDegrees, geoJson, overlay } from '../map/map.js';
 import { editStarted, worldWritten } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
+import { zipOfShapefile } from './shapefile.js';
 import { count, messageOf, number, required } from '../common/values.js';
 
 /** @import { ImportOptions, ImportOutcome, ImportPreview, UploadProgress } from '#api' */
@@ -25,6 +26,7 @@ const FORMATS = {
     gtfs: 'GTFS',
     'osm-pbf': 'OpenStreetMap',
     'osm-xml': 'OpenStreetMap',
+    gdal: 'Read by GDAL',
 };
 /** The formats whose rows have their geometry and their id in columns. */
 const TABLES = ['csv', 'json'];
@@ -46,7 +48,11 @@ const panel = h(
     findings,
     h('div.stack.decision', failure, status, bar, h('div.row', confirm, dismiss)),
 );
-const dropHint = h('div', { id: 'drop', hidden: true }, h('p.card', 'Drop a CSV, GeoJSON, GTFS or OpenStreetMap file'));
+const dropHint = h(
+    'div',
+    { id: 'drop', hidden: true },
+    h('p.card', 'Drop a file, such as CSV, GeoJSON, a Shapefile or KML'),
+);
 
 /**
  * @typedef {object} Job
@@ -152,7 +158,8 @@ function open(files) {
         return renderDecision();
     }
     close();
-    const [file] = files;
+    const shapefile = zipOfShapefile(files);
+    const file = shapefile ?? files[0];
     /** @type {Job} */
     const job = { file, given: {} };
     current = job;
@@ -160,7 +167,7 @@ function open(files) {
     render();
     panel.focus();
     run(job, async (signal) => {
-        if (files.length > 1) throw new Error('Drop one file at a time.');
+        if (files.length > 1 && !shapefile) throw new Error('Drop one file at a time, or the files of a Shapefile.');
         showProgress({ step: 'receiving' });
         job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
         for (let offset = 0; offset < file.size; offset += PART_BYTES) {
@@ -281,6 +288,19 @@ const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]
  * @param {string[]} columns
  */
 const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
+
+/** @param {ImportPreview} preview */
+const layerControl = ({ layers, options }) =>
+    select(
+        'Layer',
+        options.layer ?? '',
+        layers.map((layer) => [layer, layer]),
+        (layer) => {
+            // The corrections name columns of the previous layer.
+            required(current).given = {};
+            correct({ layer });
+        },
+    );
 
 /** @param {ImportPreview} preview */
 function tableControls(preview) {
@@ -512,6 +532,7 @@ function render() {
         form,
         preview &&
             !outcome && [
+                preview.layers.length > 1 && layerControl(preview),
                 TABLES.includes(preview.format) && tableControls(preview),
                 entityControls(preview),
                 mayHelp('repair') &&

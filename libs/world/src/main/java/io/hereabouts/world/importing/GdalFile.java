@@ -32,6 +32,9 @@ public final class GdalFile implements WorldFile {
             "CONVERT_TO_LINEAR",
             "/vsistdout/");
 
+    static final String NOT_UTF_8 =
+            "has text that is not UTF-8; for a Shapefile, write its encoding, such as ISO-8859-1, into a .cpg file";
+
     private final Path file;
     private final GdalLayer layer;
     private final ImportRules rules;
@@ -51,18 +54,30 @@ public final class GdalFile implements WorldFile {
      *     one line that names the file
      */
     public static GdalFile checked(Path file, @Nullable String layer, ImportRules rules) throws IOException {
-        GdalLayer found = GdalLayer.of(file, layer);
-        if (!found.hasReferenceSystem()) {
-            throw new IOException(file + " has no coordinate reference system; add a Shapefile's .prj file, "
-                    + "or assign one with 'ogr2ogr -a_srs EPSG:CODE new.gpkg FILE'");
-        }
-        GdalFile checked = new GdalFile(file, found, rules);
+        GdalFile checked = new GdalFile(file, GdalLayer.of(file, layer), rules);
         try (Features features = checked.new Features(ReadProgress.NONE)) {
             while (features.next() != null) {
                 // The features are discarded, because this pass only looks for an exception.
             }
         }
         return checked;
+    }
+
+    /** Starts {@code ogr2ogr}, whose output is the layer as a GeoJSON FeatureCollection in WGS 84. */
+    static GdalProcess convert(GdalProcess.Launcher launcher, Path file, GdalLayer layer) throws IOException {
+        if (!layer.hasReferenceSystem()) {
+            throw new IOException(file + " has no coordinate reference system; add a Shapefile's .prj file, "
+                    + "or assign one with 'ogr2ogr -a_srs EPSG:CODE new.gpkg FILE'");
+        }
+        if (layer.name().startsWith("-")) {
+            throw new IOException(
+                    file + " has the layer '" + layer.name() + "', which GDAL would take for an option; rename it");
+        }
+        List<String> command = new ArrayList<>(CONVERT);
+        if (layer.primaryKey() != null) {
+            command.add("-preserve_fid");
+        }
+        return new GdalProcess(launcher, command, file, layer.name());
     }
 
     @Override
@@ -97,13 +112,9 @@ public final class GdalFile implements WorldFile {
         private long count;
 
         Features(ReadProgress progress) throws IOException {
-            List<String> command = new ArrayList<>(CONVERT);
-            if (layer.primaryKey() != null) {
-                command.add("-preserve_fid");
-            }
             this.progress = progress;
             this.size = Files.size(file);
-            this.ogr2ogr = new GdalProcess(command, file, layer.name());
+            this.ogr2ogr = convert(GdalProcess.Launcher.UNRESTRICTED, file, layer);
         }
 
         @Override
@@ -134,10 +145,7 @@ public final class GdalFile implements WorldFile {
         private IOException explained(IOException e) {
             return e.getCause() instanceof JsonProcessingException json
                             && json.getOriginalMessage().startsWith("Invalid UTF-8")
-                    ? new IOException(
-                            file + ": feature " + (count + 1) + " has text that is not UTF-8; "
-                                    + "for a Shapefile, write its encoding, such as ISO-8859-1, into a .cpg file",
-                            e)
+                    ? new IOException(file + ": feature " + (count + 1) + " " + NOT_UTF_8, e)
                     : e;
         }
 

@@ -24,13 +24,16 @@ record GdalLayer(String name, long features, @Nullable String primaryKey, boolea
      */
     private static final Pattern NO_REFERENCE_SYSTEM = Pattern.compile("\\(unknown\\)|\\w+\\[\"Undefined ");
 
+    /** Suffices for about 10,000 layers. */
+    private static final int MAX_SUMMARY_BYTES = 16 << 20;
+
     /**
      * Returns the layer with the given name. If the name is null, returns the only layer that has features.
      *
      * @throws IOException if there is no such layer, or several layers qualify; the message lists the available layers
      */
     static GdalLayer of(Path file, @Nullable String name) throws IOException {
-        List<GdalLayer> all = all(file);
+        List<GdalLayer> all = all(GdalProcess.Launcher.UNRESTRICTED, file);
         List<GdalLayer> filled =
                 all.stream().filter(layer -> layer.features != 0).toList();
         String choice = filled.stream().map(GdalLayer::describe).collect(Collectors.joining(", "));
@@ -59,10 +62,13 @@ record GdalLayer(String name, long features, @Nullable String primaryKey, boolea
      * Lists the layers that have geometries. Parses the text output of {@code ogrinfo}, because {@code -json} requires
      * GDAL 3.7.
      */
-    private static List<GdalLayer> all(Path file) throws IOException {
+    static List<GdalLayer> all(GdalProcess.Launcher launcher, Path file) throws IOException {
         String summary;
-        try (GdalProcess ogrinfo = new GdalProcess(List.of("ogrinfo", "-ro", "-so", "-al", "-nomd"), file)) {
-            summary = new String(ogrinfo.output().readAllBytes(), StandardCharsets.UTF_8);
+        try (GdalProcess ogrinfo = new GdalProcess(launcher, List.of("ogrinfo", "-ro", "-so", "-al", "-nomd"), file)) {
+            summary = new String(ogrinfo.output().readNBytes(MAX_SUMMARY_BYTES), StandardCharsets.UTF_8);
+            if (ogrinfo.output().read() >= 0) {
+                throw new IOException(file + " has too many layers or columns");
+            }
             ogrinfo.awaitSuccess();
         }
         return Arrays.stream(summary.split("(?m)^(?=Layer name: )", -1))

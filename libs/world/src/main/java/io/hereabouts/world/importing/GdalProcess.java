@@ -24,6 +24,14 @@ final class GdalProcess implements Closeable {
     private static final List<String> READ_ONLY =
             List.of("-oo", "WRITE_GFS=NO", "--config", "CPL_VSIL_GZIP_WRITE_PROPERTIES", "NO");
 
+    /** A way to start a command. */
+    interface Launcher {
+        /** Starts the command with all rights of this process, for a file that the user trusts. */
+        Launcher UNRESTRICTED = command -> new ProcessBuilder(command).start();
+
+        Process start(List<String> command) throws IOException;
+    }
+
     private final String program;
     private final Path file;
     private final Process process;
@@ -35,7 +43,7 @@ final class GdalProcess implements Closeable {
      * @param layers the layers to read; all layers are read if none is given
      * @throws IOException if GDAL is not installed
      */
-    GdalProcess(List<String> programAndArguments, Path file, String... layers) throws IOException {
+    GdalProcess(Launcher launcher, List<String> programAndArguments, Path file, String... layers) throws IOException {
         List<String> command = new ArrayList<>(programAndArguments);
         command.addAll(READ_ONLY);
         command.add(dataset(file));
@@ -43,7 +51,7 @@ final class GdalProcess implements Closeable {
         this.program = command.get(0);
         this.file = file;
         try {
-            this.process = new ProcessBuilder(command).start();
+            this.process = launcher.start(command);
         } catch (IOException e) {
             throw new IOException(
                     file + " is " + format(file) + ", which needs GDAL's ogr2ogr and ogrinfo on the PATH; "

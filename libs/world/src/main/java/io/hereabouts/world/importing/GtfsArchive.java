@@ -95,7 +95,7 @@ final class GtfsArchive implements Closeable {
      * Checks the sizes that an archive declares for its directory, because {@link ZipFile} allocates memory according
      * to them. Every record that {@link ZipFile} could take for the end of the archive is checked.
      */
-    private static boolean isZipWithSmallDirectory(Path path) throws IOException {
+    static boolean isZipWithSmallDirectory(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
             if (file.length() < Integer.BYTES || read(file, 0, Integer.BYTES).getInt() != LOCAL_HEADER) {
                 return false;
