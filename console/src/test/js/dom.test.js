@@ -82,7 +82,7 @@ describe('the rows of events.js', () => {
         const detailed = { ...event, distance: 33.4, reason: 'stale', payload: '{"speed": 57, "ts": 1798694526}' };
         assert.match(
             eventRow(detailed).textContent,
-            /the other position is too old · 33\sm apart · speed 57 · ts 1798694526/,
+            /the other position is too old · 33\sm apart · speed 57 · ts \d+ Dec 2026/,
         );
         assert.match(
             eventRow({ ...event, event: 'raised', rule: 'full', payload: '{"cut…' }).textContent,

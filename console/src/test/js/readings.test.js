@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { rate, sum } from '#page/operations/counters.js';
 import { eventsOf, exitedIn } from '#page/common/events.js';
+import { clock } from '#page/common/time.js';
 import { bboxParameter, fieldSummary, idsOutsideWorld, warningOf } from '#page/common/overview.js';
 import { fieldsOf, numbersOfEntity, readingsOf, record, stateValues } from '#page/common/readings.js';
 
@@ -98,9 +99,10 @@ describe('overview.js', () => {
         assert.deepEqual(box(-200, 1, 200, 2), [-180, 1, 180, 2]);
     });
 
-    it('should summarize a payload without its own id and its timestamps', () => {
-        const payload = json({ vehicleId: 7, routeId: 12, time: at(0), speed: 0.1 + 0.2 });
-        assert.equal(fieldSummary('bus/7', fieldsOf(payload)), 'routeId 12 · speed 0.3');
+    it('should summarize a payload without its own id, and with its times as times at the end', () => {
+        const payload = json({ vehicleId: 7, routeId: 12, time: at(0), speed: 0.1 + 0.2, last_reported: 1691740800 });
+        const times = `time ${clock(at(0))} · last_reported ${clock('2023-08-11T08:00:00Z')}`;
+        assert.equal(fieldSummary('bus/7', fieldsOf(payload)), `routeId 12 · speed 0.3 · ${times}`);
     });
 
     it('should warn of a lag only if it is large for the number of entities', () => {

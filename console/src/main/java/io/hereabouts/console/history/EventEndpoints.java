@@ -1,13 +1,10 @@
 package io.hereabouts.console.history;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
-import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryPage;
 import io.hereabouts.history.HistoryQueries;
@@ -17,15 +14,11 @@ import io.hereabouts.history.HistoryQueries.Visit;
 import io.hereabouts.history.HistoryQueries.VisitSelection;
 import io.hereabouts.history.RecordedEvent;
 import io.hereabouts.history.TimeRange;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Spelling;
-import io.hereabouts.security.Permission;
 import io.hereabouts.world.WorldModel;
-import io.hereabouts.world.WorldUnavailableException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,21 +36,12 @@ final class EventEndpoints {
     private static final int MAX_PER_RULE = 1_000;
 
     private final LatestState state;
-    private final WorldModel world;
+    private final DisplayNames displayNames;
     private final Misspellings misspellings;
 
-    /**
-     * The display names of geofences by entity id. Without this cache, each open page would query the world model for
-     * the same geofences every second.
-     */
-    private final Cache<String, Optional<String>> cachedNames = Caffeine.newBuilder()
-            .expireAfterWrite(Duration.ofSeconds(10))
-            .maximumSize(20_000)
-            .build();
-
-    EventEndpoints(LatestState state, WorldModel world) {
+    EventEndpoints(LatestState state, WorldModel world, DisplayNames displayNames) {
         this.state = state;
-        this.world = world;
+        this.displayNames = displayNames;
         this.misspellings = new Misspellings(state, world);
     }
 
@@ -71,7 +55,10 @@ final class EventEndpoints {
         state.missingEvents().ifPresent(answer::warn);
         answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             HistoryPage<Visit> page = history.visits(visits, Pages.cursor(after), limit);
-            Map<String, String> names = names(page.items().stream().map(Visit::geofence), request, answer);
+            Map<String, String> names = displayNames.of(
+                    page.items().stream().flatMap(visit -> Stream.of(visit.entity(), visit.geofence())),
+                    request,
+                    answer);
             return Pages.Items.of(page.items(), page.hasMore(), visit -> json(visit, names), Visit::cursor);
         });
     }
@@ -99,6 +86,7 @@ final class EventEndpoints {
         return Request.JSON
                 .createObjectNode()
                 .put("entity", visit.entity())
+                .put("entityName", names.get(visit.entity()))
                 .put("geofence", visit.geofence())
                 .put("geofenceName", names.get(visit.geofence()))
                 .put("collection", visit.collection())
@@ -130,8 +118,13 @@ final class EventEndpoints {
             HistoryPage<ListedEvent> page =
                     history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();
-            Map<String, String> names = names(
-                    read.stream().flatMap(each -> Stream.ofNullable(each.event().geofence())), request, answer);
+            Map<String, String> names = displayNames.of(
+                    read.stream()
+                            .flatMap(each -> Stream.concat(
+                                    Stream.of(each.event().entity()),
+                                    Stream.ofNullable(each.event().geofence()))),
+                    request,
+                    answer);
             List<ListedEvent> found = read.stream()
                     .filter(each -> search.test(searchedText(each.event(), names)))
                     .toList();
@@ -154,37 +147,19 @@ final class EventEndpoints {
     private static String searchedText(RecordedEvent event, Map<String, String> names) {
         String geofence = Objects.toString(event.geofence(), "");
         return String.join(
-                " ", event.event(), event.rule(), event.entity(), geofence, names.getOrDefault(geofence, ""));
+                " ",
+                event.event(),
+                event.rule(),
+                event.entity(),
+                names.getOrDefault(event.entity(), ""),
+                geofence,
+                names.getOrDefault(geofence, ""));
     }
 
     private static ObjectNode json(RecordedEvent event, Map<String, String> names) {
         return Request.JSON
                 .<ObjectNode>valueToTree(event)
+                .put("entityName", names.get(event.entity()))
                 .put("geofenceName", names.get(Objects.toString(event.geofence(), "")));
-    }
-
-    /** Returns the display names of geofences by id, or none if the caller may not read the world model. */
-    private Map<String, String> names(Stream<String> geofences, Request request, HistoryAnswer answer) {
-        if (!request.caller().may(Permission.READ_WORLD)) {
-            return Map.of();
-        }
-        List<String> ids = geofences.distinct().toList();
-        Map<String, Optional<String>> known = new HashMap<>(cachedNames.getAllPresent(ids));
-        Map<String, Optional<String>> missing = new HashMap<>();
-        ids.stream().filter(id -> !known.containsKey(id)).forEach(id -> missing.put(id, Optional.empty()));
-        try {
-            if (!missing.isEmpty()) {
-                world.entities(
-                        missing.keySet().stream().map(EntityId::of).toList(),
-                        entity -> missing.put(entity.id().value(), Optional.ofNullable(WorldIndex.name(entity))));
-                cachedNames.putAll(missing);
-                known.putAll(missing);
-            }
-        } catch (WorldUnavailableException e) {
-            answer.warn("the names of geofences are missing: " + e.getMessage());
-        }
-        Map<String, String> names = new HashMap<>();
-        known.forEach((id, name) -> name.ifPresent(text -> names.put(id, text)));
-        return names;
     }
 }

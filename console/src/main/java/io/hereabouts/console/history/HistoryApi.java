@@ -48,8 +48,9 @@ public final class HistoryApi {
 
     public HistoryApi(HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits) {
         this.history = history;
-        this.messages = new MessageEndpoints(state, world, limits);
-        this.events = new EventEndpoints(state, world);
+        DisplayNames names = new DisplayNames(world);
+        this.messages = new MessageEndpoints(state, world, limits, names);
+        this.events = new EventEndpoints(state, world, names);
     }
 
     public void addTo(Routes routes) {

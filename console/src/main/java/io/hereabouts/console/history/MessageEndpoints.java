@@ -39,6 +39,7 @@ import io.hereabouts.world.WorldUnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +52,12 @@ final class MessageEndpoints {
 
     private final LatestState state;
     private final WorldModel world;
+    private final DisplayNames displayNames;
     private final DescriptorLimits limits;
     private final Misspellings misspellings;
 
-    MessageEndpoints(LatestState state, WorldModel world, DescriptorLimits limits) {
+    MessageEndpoints(LatestState state, WorldModel world, DescriptorLimits limits, DisplayNames displayNames) {
+        this.displayNames = displayNames;
         this.state = state;
         this.world = world;
         this.limits = limits;
@@ -111,10 +114,11 @@ final class MessageEndpoints {
         answer.send(coverage(history, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
             HistoryPage<Presence> page = history.entities(area, range, last, limit);
+            Map<String, String> names = displayNames.of(page.items().stream().map(Presence::entity), request, answer);
             return Pages.Items.of(
                     page.items(),
                     page.hasMore(),
-                    Request.JSON::valueToTree,
+                    each -> Request.JSON.<ObjectNode>valueToTree(each).put("entityName", names.get(each.entity())),
                     each -> new Paging.Cursor(each.entity(), 0));
         });
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +102,13 @@ public final class Browser implements AutoCloseable {
         driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
     }
 
+    /** Makes the page use the color scheme {@code light} or {@code dark}. */
+    void setColorScheme(String scheme) {
+        driver.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
+
     void deleteCookies() {
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }
@@ -170,12 +178,15 @@ public final class Browser implements AutoCloseable {
                 .sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.chord(Keys.CONTROL, "x"), Keys.chord(Keys.CONTROL, "v"));
     }
 
-    /** Drops a file on the page by Chromium's own drag events, as from a file manager. */
-    public void drop(Path file) throws IOException {
+    /** Drops files on the page by Chromium's own drag events, as from a file manager. */
+    public void drop(Path... files) throws IOException {
         Point at = pixel(0, 0);
-        // Chromium refuses to read a path that has "..".
-        Map<String, Object> data =
-                Map.of("items", List.of(), "files", List.of(file.toRealPath().toString()), "dragOperationsMask", 1);
+        List<String> paths = new ArrayList<>();
+        for (Path file : files) {
+            // Chromium refuses to read a path that has "..".
+            paths.add(file.toRealPath().toString());
+        }
+        Map<String, Object> data = Map.of("items", List.of(), "files", paths, "dragOperationsMask", 1);
         for (String type : List.of("dragEnter", "dragOver", "drop")) {
             driver.executeCdpCommand(
                     "Input.dispatchDragEvent", Map.of("type", type, "x", at.x, "y", at.y, "data", data));

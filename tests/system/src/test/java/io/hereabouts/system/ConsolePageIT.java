@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -231,6 +232,112 @@ class ConsolePageIT {
         browser.sees(-0.03, 0.025, BACKGROUND);
         browser.open(url);
         browser.sees("#streets", "Show streets");
+    }
+
+    @Test
+    void shouldImportAShapefileAndKmlAndStillOfferStreets(@TempDir Path directory) throws Exception {
+        Path source = Files.writeString(
+                directory.resolve("source.csv"), "WKT,name\n\"POINT (0.02 0.02)\",Town Hall " + MARKUP + "\n");
+        Path shapes = directory.resolve("buildings.shp");
+        assertThat(new Gdal(Map.of()).ogr2ogr("-a_srs", "EPSG:4326", shapes.toString(), source.toString()))
+                .isEmpty();
+        String point = "<Placemark><name>%s</name><Point><coordinates>0,0</coordinates></Point></Placemark></Folder>";
+        Path kml = Files.writeString(
+                directory.resolve("sites.kml"),
+                "<kml><Document><Folder><name>Depots</name>" + point.formatted("North Yard")
+                        + "<Folder><name><![CDATA[" + MARKUP + "]]></name>" + point.formatted("Bakery")
+                        + "</Document></kml>");
+        openAs("admin", "World");
+
+        browser.drop(Stream.of("dbf", "shp", "shx", "prj")
+                .map(extension -> directory.resolve("buildings." + extension))
+                .toArray(Path[]::new));
+        browser.sees("#import", "buildings.shp", "Town Hall " + MARKUP, "building · 1");
+        browser.press("#import", "Import 1 entity");
+        browser.sees("#import", "Imported 1 entity");
+
+        browser.drop(kml);
+        browser.sees("#import", "North Yard", "depot · 1");
+        browser.press("#import [aria-label=Layer]", MARKUP);
+        browser.sees("#import", "Bakery");
+        browser.press("#import", "Import 1 entity");
+        browser.press("#import", "Done");
+
+        browser.sees("#categories", "building", "road");
+        browser.sees("#world-size", "7 entities");
+        browser.sees("#streets", "Show streets");
+        assertThat(tiles.requests()).isEmpty();
+        // A request for the progress can arrive after the import has ended.
+        assertThat(browser.errors()).allMatch(error -> error.contains("api/uploads/") && error.contains("404"));
+    }
+
+    @Test
+    void shouldListEntitiesByTheirNamesAndShowTimesAsTimes() throws Exception {
+        String van = "Van " + MARKUP;
+        ApiClient api = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
+        api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['yard']}]}}");
+        api.expect(200, "PUT", "rules/history/all", "{'topic': 'fleet/#'}");
+        String entity = "{'type': 'Feature', 'categories': ['%s'], 'properties': {'name': '%s'}, 'geometry': %s}";
+        String triangle =
+                "{'type': 'Polygon', 'coordinates': [[[0.01, 0.01], [0.03, 0.01], [0.02, 0.03], [0.01, 0.01]]]}";
+        api.expect(200, "PUT", "entities/yard%2F1", entity.formatted("yard", "Yard " + MARKUP, triangle));
+        api.expect(200, "PUT", "entities/van%2F1", entity.formatted("van", van, null));
+        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+                .anyMatch(gauge -> gauge.value() > 0));
+        browser.setTimeZone("Europe/Oslo");
+        openAs("admin", "Live");
+        browser.press("#subscription", "Subscribe");
+        browser.sees("#live-status", "Subscribed");
+        String payload = "{\"last_reported\": 1691740800, \"due\": \"2023-08-11T09:30:00Z\"}";
+        fix("van/1", "POINT (0.02 0.02)", Instant.now().toString(), payload);
+        browser.sees("#messages", "fleet/van/1");
+
+        openAs("admin", "Now");
+        browser.sees("#now-list", van, "van/1", "last_reported 11 Aug 2023, 10:00:00", "due 11 Aug 2023, 11:30:00");
+        browser.type("#now-search", "onerror");
+        browser.sees("#now-events", van + " · Yard " + MARKUP);
+        browser.press("#now-list", "Van");
+        browser.sees("#inspector .reading", "11 Aug 2023, 10:00:00", "11 Aug 2023, 11:30:00");
+        browser.press("#inspector .activity .pairs", "Yard " + MARKUP);
+        browser.sees("#inspector .activity .rows [title='van/1']", van);
+        browser.sees("#inspector .visits [title^='van/1']", van);
+        assertThat(api.expect(200, "GET", "history/entities?within=ENTITY+(yard/1)", "")
+                        .findValuesAsText("entityName"))
+                .containsExactly(van);
+    }
+
+    /** Computes the contrast ratio of WCAG 2, whose level AA demands 4.5 for small text. */
+    @Test
+    void shouldGiveEveryKindOfBadgeEnoughContrast() {
+        String lowestContrast =
+                """
+                Math.min(...['', 'good', 'warn', 'bad'].map((tone) => {
+                    const badge = document.body.appendChild(document.createElement('span'));
+                    badge.className = `badge ${tone}`;
+                    const { color, backgroundColor } = getComputedStyle(badge);
+                    const canvas = new OffscreenCanvas(1, 1).getContext('2d');
+                    const linear = (c) => (c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4);
+                    const luminance = (...layers) => {
+                        layers.forEach((layer) => ((canvas.fillStyle = layer), canvas.fillRect(0, 0, 1, 1)));
+                        const [r, g, b] = [...canvas.getImageData(0, 0, 1, 1).data].map((c) => linear(c / 255));
+                        return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+                    };
+                    // A badge can lie on a selected row or on the map, so the color below it must not matter.
+                    return ['black', 'white'].map((below) => {
+                        const ratio = luminance(below, backgroundColor) / luminance(color);
+                        return Math.max(ratio, 1 / ratio);
+                    });
+                }).flat())""";
+        openAs("admin", "Now");
+
+        for (String scheme : List.of("light", "dark")) {
+            browser.setColorScheme(scheme);
+            assertThat(browser.evaluate("matchMedia('(prefers-color-scheme: " + scheme + ")').matches"))
+                    .isEqualTo("true");
+            assertThat(Double.parseDouble(browser.evaluate(lowestContrast)))
+                    .as(scheme)
+                    .isGreaterThanOrEqualTo(4.5);
+        }
     }
 
     @Test

@@ -2,13 +2,13 @@
 // it, and its recent events.
 
 import { loadMembers, memberList } from './aggregates.js';
-import { get, session, settled } from '../common/api.js';
+import { entityPath, get, session, settled } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
 import { eventRow } from '../common/events.js';
 import { aggregateOf, flatten, readingsOf, record, removeReadings } from '../common/readings.js';
 import { state } from '../common/state.js';
 import { things, thingsInView } from '../map/things.js';
-import { age, clock, moment } from '../common/time.js';
+import { age, clock, clockOfField, moment } from '../common/time.js';
 import { messageOf, number } from '../common/values.js';
 
 /** @import { Entity, StateFeature, TrackerEvent } from '#api' */
@@ -17,6 +17,7 @@ import { messageOf, number } from '../common/values.js';
 
 const MAX_INSIDE = 50;
 const MAX_EVENTS = 5;
+const NAMES_PER_REFRESH = 3;
 
 /**
  * Fetches the latest state of an entity, or returns null if there is none. It uses a prefix search, because a request
@@ -61,13 +62,13 @@ async function occupantsOf({ id, geometry }) {
 
 /**
  * @param {StateFeature | null} latest
- * @param {TrackerEvent[]} events
+ * @param {Map<string, string | null | undefined>} names the names of geofences by their ids
  * @param {(id: string) => unknown} open
  */
-function status(latest, events, open) {
+function status(latest, names, open) {
     if (!latest) return [];
     /** @param {string} id */
-    const nameOf = (id) => events.find(({ geofence }) => geofence === id)?.geofenceName ?? id;
+    const nameOf = (id) => names.get(id) ?? id;
     const { lastHeard, fixTime, accuracy, silent, alarms, geofences } = latest.properties;
     /**
      * @param {string} name
@@ -82,7 +83,7 @@ function status(latest, events, open) {
             .map(({ rule, geofence, since }) =>
                 h(
                     'p.error',
-                    'The alarm ',
+                    'An alarm of the rule ',
                     h('b', rule),
                     ' is raised',
                     geofence && ` in ${nameOf(geofence)}`,
@@ -98,7 +99,7 @@ function status(latest, events, open) {
                 .map(({ geofence, since }) =>
                     line(
                         'Inside',
-                        h('button.link', { onclick: () => open(geofence) }, nameOf(geofence)),
+                        h('button.link', { onclick: () => open(geofence), title: geofence }, nameOf(geofence)),
                         ` since ${clock(since)}`,
                     ),
                 ),
@@ -119,9 +120,25 @@ function occupants(site, answer, open) {
     /** @param {StateFeature} occupant */
     const row = ({ id, properties }) => {
         const since = properties.geofences?.find(({ geofence }) => geofence === site.id)?.since;
-        return h('button.item', { onclick: () => open(id) }, id, since && h('span.hint', `since ${moment(since)}`));
+        return h(
+            'button.item',
+            { onclick: () => open(id), title: id },
+            properties.name ?? id,
+            since && h('span.hint', `since ${moment(since)}`),
+        );
     };
     return [h('h3', `Inside: ${inside.length}${answer.next ? ' and more' : ''}`), h('div.list.rows', inside.map(row))];
+}
+
+/**
+ * @param {string} path
+ * @param {unknown} value
+ * @param {boolean} isResult
+ */
+function fieldValue(path, value, isResult) {
+    const time = clockOfField(path, value);
+    if (time) return h('span', { title: `${value}` }, time);
+    return h('span', isResult && typeof value === 'number' ? number(value) : `${value}`);
 }
 
 /**
@@ -135,9 +152,7 @@ const fieldRows = ([name, { value, time }], isResult) =>
         h('dt', path),
         h(
             'dd',
-            part === null
-                ? h('span.hint', 'no value')
-                : h('span', isResult && typeof part === 'number' ? number(part) : `${part}`),
+            part === null ? h('span.hint', 'no value') : fieldValue(path, part, isResult),
             !isResult && h('time.hint', { title: clock(time) }, `${age(time)} ago`),
         ),
     ]);
@@ -171,6 +186,20 @@ export function activity(id, site, open) {
     const eventList = h('div.stack.activity');
     /** @type {TrackerEvent[]} */
     let events = [];
+    /** @type {Map<string, string | null | undefined>} */
+    const names = new Map();
+
+    /**
+     * Fetches the names of a few more of the geofences that the card lists. A geofence keeps its id if that fails.
+     *
+     * @param {StateFeature | null} latest
+     */
+    async function loadNames(latest) {
+        if (!session.permissions.readWorld) return;
+        const ids = latest?.properties.geofences?.slice(0, MAX_INSIDE).map(({ geofence }) => geofence) ?? [];
+        for (const geofence of ids.filter((each) => !names.has(each)).slice(0, NAMES_PER_REFRESH))
+            names.set(geofence, (await settled(get(entityPath(geofence)))).value?.name);
+    }
 
     async function refresh() {
         try {
@@ -179,11 +208,12 @@ export function activity(id, site, open) {
                 session.permissions.readState && site ? occupantsOf(site) : null,
                 loadMembers(id),
             ]);
+            await loadNames(latest);
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             const hint = session.permissions.readWorld
                 ? 'This entity has no latest state.'
                 : 'This entity has no details that you may read.';
-            patch(top, isUnknown ? h('p.hint', hint) : status(latest, events, open));
+            patch(top, isUnknown ? h('p.hint', hint) : status(latest, names, open));
             const listed = new Set([id, ...members.flatMap(({ features }) => features.map((each) => each.id))]);
             const areAllListed = listed.size > 1 && inside?.features.every((each) => listed.has(each.id));
             patch(

@@ -67,8 +67,8 @@ export const memberList = ({ name, features, next }, open) =>
             features.map(({ id, properties }) =>
                 h(
                     'button.item',
-                    { onclick: () => open(id) },
-                    id,
+                    { onclick: () => open(id), title: id },
+                    properties.name ?? id,
                     h('span.hint', fieldSummary(id, stateValues(properties.payloads))),
                 ),
             ),

@@ -59,7 +59,7 @@ function payloadLine(entity, json) {
  * @param {() => unknown} onclick
  */
 export function eventRow(
-    { event, rule, entity, geofence, geofenceName, time, replayed, late, distance, reason, payload },
+    { event, rule, entity, entityName, geofence, geofenceName, time, replayed, late, distance, reason, payload },
     onclick,
 ) {
     const date = new Date(time);
@@ -84,7 +84,7 @@ export function eventRow(
             'span',
             h(
                 'span',
-                h('b', entity),
+                h('b', entityName ?? entity),
                 ['raised', 'cleared'].includes(event) && ` · ${rule}`,
                 geofence && ` · ${geofenceName ?? geofence}`,
             ),

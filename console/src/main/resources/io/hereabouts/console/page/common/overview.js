@@ -1,5 +1,6 @@
 // Prepares requests to `api/overview`, and turns its responses into texts.
 
+import { clockOfField, timeOfField } from './time.js';
 import { number, required } from './values.js';
 
 /** @import { Overview, StateFeature } from '#api' */
@@ -20,22 +21,26 @@ export function bboxParameter([west, south, east, north]) {
     return box.map((degrees) => degrees.toFixed(6)).join();
 }
 
+/** @param {Field} field */
+const fieldText = ([path, value]) =>
+    clockOfField(path, value) ??
+    (typeof value === 'number' && !Number.isInteger(value) ? +value.toPrecision(7) : value);
+
+/** @param {Field} field */
+const isTime = ([path, value]) => timeOfField(path, value) !== undefined;
+
 /**
- * Returns the first fields as one line. Ids and timestamps are omitted, because the list row already shows
- * them.
+ * Returns the first fields as one line. The list row already shows an id and a time, so the entity's id is omitted, and
+ * times come last.
  *
  * @param {string} id
  * @param {Field[]} fields
  */
 export const fieldSummary = (id, fields) =>
-    fields
+    [...fields.filter((field) => !isTime(field)), ...fields.filter(isTime)]
         .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(`${value}`)))
-        .filter(([, value]) => !/^\d{4}-\d\d-\d\dT/.test(`${value}`))
         .slice(0, 6)
-        .map(
-            ([field, value]) =>
-                `${field} ${typeof value === 'number' && !Number.isInteger(value) ? +value.toPrecision(7) : value}`,
-        )
+        .map((field) => `${field[0]} ${fieldText(field)}`)
         .join(' · ');
 
 /**

@@ -49,7 +49,7 @@ const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/
  * @param {unknown} value
  */
 export function timeOfField(path, value) {
-    if (typeof value === 'string') return (ISO_TIME.test(value) && Date.parse(value)) || undefined;
+    if (typeof value === 'string') return ISO_TIME.test(value) ? [Date.parse(value)].find(Number.isFinite) : undefined;
     if (typeof value !== 'number') return undefined;
     const time = [value * 1000, value].find((millis) => millis >= 1e12 && millis < Date.UTC(2100));
     if (time === undefined) return undefined;

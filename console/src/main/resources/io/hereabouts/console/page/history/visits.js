@@ -1,7 +1,7 @@
 // The tables of a card: the visits of a vehicle or to a site, and the entities that had a fix at a site.
 
 import { get, queryString, request } from '../common/api.js';
-import { button, h } from '../common/dom.js';
+import { h } from '../common/dom.js';
 import { downloadButton } from './download.js';
 import { rangeQuery } from './range.js';
 import { isBehind } from './recording.js';
@@ -87,10 +87,15 @@ export async function loadVisits(role, id, range, { open, seek }, signal) {
                   shortClock(at, range),
               )
             : h('time', { title: clock(at) }, shortClock(at, range));
-    const rows = answer.visits.map(({ entity, geofence, geofenceName, collection, entered, left, seconds }) => {
-        const [other, name] = role === 'entity' ? [geofence, geofenceName ?? geofence] : [entity, entity];
+    const rows = answer.visits.map((visit) => {
+        const { entity, entityName, geofence, geofenceName, collection, entered, left, seconds } = visit;
+        const [other, name] = role === 'entity' ? [geofence, geofenceName] : [entity, entityName];
         return [
-            h('button.link', { onclick: () => open(other), title: `${name}, by the rule ${collection}` }, name),
+            h(
+                'button.link',
+                { onclick: () => open(other), title: `${other}, by the rule ${collection}` },
+                name ?? other,
+            ),
             time(entered),
             left ? time(left) : '–',
             seconds == null ? h('span.badge.good', 'inside') : duration(seconds),
@@ -116,8 +121,8 @@ export async function loadPresence({ id, geometry }, range, open, signal) {
     const answer = await get('history/entities', { ...query, limit: MAX_ROWS }, signal);
     const rows = [...answer.entities]
         .sort((a, b) => Date.parse(a.first) - Date.parse(b.first))
-        .map(({ entity, first, last, fixes }) => [
-            button('button.link', entity, () => open(entity)),
+        .map(({ entity, entityName, first, last, fixes }) => [
+            h('button.link', { onclick: () => open(entity), title: entity }, entityName ?? entity),
             shortClock(first, range),
             shortClock(last, range),
             number(fixes),

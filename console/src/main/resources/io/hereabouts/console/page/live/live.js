@@ -46,10 +46,13 @@ let messages = [];
  * @type {Message[] | null}
  */
 let paused = null;
-/** @type {LiveEvent[]} */
+/** @type {(LiveEvent & {name?: string | null})[]} */
 let events = [];
 /** @type {{at: number, received: number}[]} */
 let samples = [];
+
+/** @param {string | null} entity */
+const nameOf = (entity) => things.live.get(entity ?? '')?.name;
 
 /** @param {Message} message */
 function row(message) {
@@ -58,7 +61,12 @@ function row(message) {
         'details.message',
         h(
             'summary',
-            h('div.row', h('b', topic), h('span.hint', entity), h('time.hint', clock(time))),
+            h(
+                'div.row',
+                h('b', topic),
+                h('span.hint', { title: entity ?? '' }, nameOf(entity) ?? entity),
+                h('time.hint', clock(time)),
+            ),
             h('div.chips', message.retain && h('span.badge', 'retained'), message.events.map(eventBadge)),
             h('code', payload || '(no payload)'),
         ),
@@ -90,8 +98,8 @@ function row(message) {
 function renderMessages() {
     const wanted = $('message-filter').value.toLowerCase();
     /** @param {Message} message */
-    const matches = ({ topic, payload, userProperties }) =>
-        !wanted || `${topic} ${payload} ${userProperties}`.toLowerCase().includes(wanted);
+    const matches = ({ topic, entity, payload, userProperties }) =>
+        !wanted || `${topic} ${nameOf(entity) ?? ''} ${payload} ${userProperties}`.toLowerCase().includes(wanted);
     const shown = (paused ?? messages).filter(matches).slice(0, MAX_ROWS);
     fill(
         $('messages'),
@@ -119,8 +127,14 @@ function renderEvents() {
     fill(
         $('events'),
         events.length
-            ? events.map(({ event, time, entity, topic }) =>
-                  h('div.item', eventBadge(event), entity ?? topic, h('time.hint', clock(time))),
+            ? events.map(({ event, time, entity, name, topic }) =>
+                  h(
+                      'div.item',
+                      { title: entity ?? topic },
+                      eventBadge(event),
+                      name ?? entity ?? topic,
+                      h('time.hint', clock(time)),
+                  ),
               )
             : h('p.hint', hint),
     );
@@ -160,7 +174,7 @@ function take(batch) {
     batch.things.map(withoutLateEvents).forEach(move);
     if (!state.map && things.live.size) fit(ol.extent.boundingExtent([...things.live.values()].map(({ to }) => to)));
     messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
-    const news = eventsOf(batch.messages);
+    const news = eventsOf(batch.messages).map((event) => ({ ...event, name: nameOf(event.entity) }));
     events = [...news.toReversed(), ...events].slice(0, MAX_EVENTS);
     if (news.length) renderEvents();
     // An exit removes the marker, because no further fixes arrive and the marker would stay at an outdated position.
