@@ -64,7 +64,7 @@ class BikesTutorialIT {
                 reader.followUntil("## Clean up");
 
                 browser.sees("#legend", "58");
-                browser.sees("#now-events", "raised", "district/hillside · few-bikes");
+                browser.sees("#now-events", "raised", "Hillside · few-bikes");
                 browser.sees("#now-alarmed-count", "(1)");
                 browser.seesOnMap(YELLOW_AREA);
                 browser.seesOnMap(VIOLET_AREA);

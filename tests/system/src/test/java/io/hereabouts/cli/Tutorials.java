@@ -113,7 +113,8 @@ final class Tutorials implements AutoCloseable {
         browser.press(FORM, "mean");
         browser.type(FORM + " [name=value]", "payload.speed", Keys.ENTER);
         browser.sees("#inspector .reading", "Aggregate road", "speed", "52");
-        browser.sees("#inspector .members", "sensor/101", "sensor/102");
+        browser.sees("#inspector .members [title='sensor/101']", "Market Street west");
+        browser.sees("#inspector .members [title='sensor/102']");
     }
 
     private void acceptDevice() {
