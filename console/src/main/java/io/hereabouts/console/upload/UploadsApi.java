@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * it in parts, previews it as often as needed, and imports it. With these steps, the permission and the size are
  * checked before any content is sent, and no request needs a higher size limit than other requests.
  *
- * <p>Only {@link UntrustedGisFile} passes an upload to GDAL, because some of GDAL's formats can refer to other files and
- * URLs. Thread-safe.
+ * <p>Only {@link UntrustedGisFile} passes an upload to GDAL, because some of GDAL's formats can refer to other files
+ * and URLs. Thread-safe.
  */
 public final class UploadsApi implements AutoCloseable {
 

@@ -17,7 +17,7 @@ import { messageOf, number } from '../common/values.js';
 
 const MAX_INSIDE = 50;
 const MAX_EVENTS = 5;
-const NAMES_PER_REFRESH = 3;
+const NAMES_PER_REFRESH = 20;
 
 /**
  * Fetches the latest state of an entity, or returns null if there is none. It uses a prefix search, because a request
@@ -190,15 +190,19 @@ export function activity(id, site, open) {
     const names = new Map();
 
     /**
-     * Fetches the names of a few more of the geofences that the card lists. A geofence keeps its id if that fails.
+     * Fetches the names of a few more of the entities that the card lists, because the latest state has no names. An
+     * entity without categories is not in the world model.
      *
      * @param {StateFeature | null} latest
+     * @param {StateFeature[]} others
      */
-    async function loadNames(latest) {
+    async function loadNames(latest, others) {
         if (!session.permissions.readWorld) return;
         const ids = latest?.properties.geofences?.slice(0, MAX_INSIDE).map(({ geofence }) => geofence) ?? [];
-        for (const geofence of ids.filter((each) => !names.has(each)).slice(0, NAMES_PER_REFRESH))
-            names.set(geofence, (await settled(get(entityPath(geofence)))).value?.name);
+        ids.push(...others.filter(({ properties }) => properties.categories?.length).map((each) => each.id));
+        for (const other of [...new Set(ids)].filter((each) => !names.has(each)).slice(0, NAMES_PER_REFRESH))
+            names.set(other, (await settled(get(entityPath(other)))).value?.name);
+        for (const each of others) each.properties.name = names.get(each.id);
     }
 
     async function refresh() {
@@ -208,7 +212,10 @@ export function activity(id, site, open) {
                 session.permissions.readState && site ? occupantsOf(site) : null,
                 loadMembers(id),
             ]);
-            await loadNames(latest);
+            await loadNames(
+                latest,
+                [inside, ...members].flatMap((list) => list?.features ?? []),
+            );
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             const hint = session.permissions.readWorld
                 ? 'This entity has no latest state.'

@@ -48,7 +48,8 @@ public record EventWording(ZoneId zone, Optional<String> consoleUrl, Map<String,
     private static final Pattern EMPHASIS = Pattern.compile("(?<![\\p{L}\\d])_|_(?![\\p{L}\\d])");
 
     /**
-     * The characters of formatting, links, host names and mentions. The last three are dots in international host names.
+     * The characters of formatting, links, host names and mentions. The last three are dots in international host
+     * names.
      */
     private static final String MARKUP = "*~`|\\&<>[]@#:.。．｡";
 
