@@ -153,7 +153,11 @@ public final class Logins {
                 .orElseGet(() -> UUID.randomUUID().toString());
         Caller caller = authenticator.authenticate(authorization, http.ip(), browser);
         byCookie.invalidate(cookie(http));
-        setCookie(http, cookieName(http), store(new Login(caller.user(), authorization, System.nanoTime())), LIFETIME);
+        setCookie(
+                http,
+                cookieName(http),
+                store(http, new Login(caller.user(), authorization, System.nanoTime())),
+                LIFETIME);
         setCookie(http, browserCookie, browser, BROWSER_LIFETIME);
         http.json(describe(caller, http, /* hasLogin= */ true));
     }
@@ -162,7 +166,7 @@ public final class Logins {
      * Stores a login and returns its new cookie value. If the user already has {@link #MAX_PER_USER} logins, the oldest
      * is removed, so that one user cannot evict the logins of other users from the cache.
      */
-    private synchronized String store(Login login) {
+    private synchronized String store(Context http, Login login) {
         byCookie.asMap().entrySet().stream()
                 .filter(each -> each.getValue().user().equals(login.user()))
                 .sorted(Comparator.comparingLong(
@@ -170,7 +174,7 @@ public final class Logins {
                 .skip(MAX_PER_USER - 1)
                 .forEach(each -> byCookie.invalidate(each.getKey()));
         String cookie = UUID.randomUUID().toString();
-        byCookie.put(cookie, login);
+        byCookie.put(cookieName(http) + "=" + cookie, login);
         return cookie;
     }
 
@@ -217,7 +221,8 @@ public final class Logins {
     }
 
     /**
-     * Returns the login cookie, or an empty string. The cookie does not count for a page of another origin. Browsers
+     * Returns the name and the value of the login cookie, or an empty string. With the name, the cookie of the embedded
+     * map is of no use for the console. The cookie does not count for a page of another origin. Browsers
      * send it in spite of {@code SameSite} if that page is on another port or subdomain. Nor does the cookie count
      * beside a token, because a proxy for single sign-on must decide who the user is.
      */
@@ -225,7 +230,7 @@ public final class Logins {
         boolean hasToken = Objects.toString(http.header("Authorization"), "").matches("(?is)bearer .*");
         return hasToken || OriginPolicy.isCrossOrigin(http)
                 ? ""
-                : Objects.requireNonNullElse(http.cookie(cookieName(http)), "");
+                : cookieName(http) + "=" + http.cookie(cookieName(http));
     }
 
     /**

@@ -26,6 +26,8 @@ final class PathPrefixes extends HttpFilter {
     private final Predicate<String> isFile;
 
     /**
+     * Creates the filter for one console.
+     *
      * @param publicPath the path of {@code console.url} without a slash at its end; may be empty
      * @param isFile tests whether a name is that of a static file. Its path is kept, because {@code /map/map.js} has
      *     already lost its prefix if the public path is {@code /map}.

@@ -31,7 +31,7 @@ public final class OverviewApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HandlerType.GET, "/api/overview", Permission.READ_STATE, Routes.limited(scans, this::overview));
+        routes.add(HandlerType.GET, "/api/overview", Permission.READ_STATE, past.limited(scans, this::overview));
     }
 
     private Object overview(Request request) throws Exception {

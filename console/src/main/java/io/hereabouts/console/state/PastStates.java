@@ -11,10 +11,12 @@ import com.google.common.primitives.Ints;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.console.http.Routes;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.RecordingStatus;
-import io.hereabouts.history.Snapshot;
+import io.hereabouts.history.SnapshotCoverage;
+import io.hereabouts.history.SnapshotSelection;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
@@ -43,12 +45,15 @@ public final class PastStates {
 
     private static final Duration KEEP = Duration.ofSeconds(3);
 
+    private static final String SELECT_FEWER =
+            "; select fewer entities, as with 'hereabouts state --at TIME --prefix TEXT'";
+
     /** The number of present entities whose topic names are compared with the history rules. */
     private static final int MAX_COMPARED = 10_000;
 
-    private record Key(EntityScope scope, Snapshot.Selection selection) {}
+    private record Key(EntityScope scope, SnapshotSelection selection) {}
 
-    private record Loaded(StateTable table, WorldJoin join, Snapshot snapshot) {}
+    private record Loaded(StateTable table, WorldJoin join, SnapshotCoverage coverage) {}
 
     private final HistoryQueries history;
     private final LatestState present;
@@ -57,8 +62,11 @@ public final class PastStates {
     private final long maxBytes;
     private final Cache<Key, Loaded> recent;
 
-    /** Limits the snapshots that are loading, each of which takes a database connection and up to its limit of heap. */
-    private final Shares loading = new Shares("requests for a past state", 2, Duration.ofSeconds(15));
+    /**
+     * Limits concurrent requests, each of which can take a database connection and {@link #maxBytes} of heap. They have
+     * permits of their own, so that they never delay a request for the present.
+     */
+    private final Shares requests = new Shares("requests for a past state", 2, Duration.ofSeconds(15));
 
     public PastStates(HistoryQueries history, LatestState present, WorldModel world, ConsoleConfig config) {
         this.history = history;
@@ -72,6 +80,12 @@ public final class PastStates {
                 .maximumWeight(maxBytes)
                 .<Key, Loaded>weigher((key, loaded) -> Ints.saturatedCast(loaded.table.bytes()))
                 .build();
+    }
+
+    /** Limits an endpoint like {@link Routes#limited}, with the given permits only if it is asked for the present. */
+    Routes.Endpoint limited(Shares forPresent, Routes.Endpoint endpoint) {
+        return request -> Routes.limited(request.query("at").isEmpty() ? forPresent : requests, endpoint)
+                .answer(request);
     }
 
     /**
@@ -93,7 +107,7 @@ public final class PastStates {
 
     /** Returns the state of the entities that match a pattern. */
     StateView view(Caller caller, Instant at, EntityPattern entities) {
-        return view(caller, new Snapshot.Selection(at, /* maxAge= */ null, entities, /* inside= */ null));
+        return view(caller, new SnapshotSelection(at, /* maxAge= */ null, entities, /* inside= */ null));
     }
 
     /**
@@ -101,23 +115,24 @@ public final class PastStates {
      *
      * @throws HttpStatusException 422 if the snapshot exceeds a limit, or 503 if the database is unavailable
      */
-    StateView view(Caller caller, Snapshot.Selection selection) {
+    StateView view(Caller caller, SnapshotSelection selection) {
         Loaded loaded = load(caller, selection);
         VisibleStates rows = loaded.table.visibleIn(caller.state());
         Instant since = selection.range().from();
-        RecordingStatus recording = RecordingStatus.of(loaded.snapshot.coverage(), Instant.now());
+        RecordingStatus recording = RecordingStatus.of(loaded.coverage.periods(), Instant.now());
         List<String> warnings = new ArrayList<>(recording.warnings(/* needsRule= */ true));
         if (warnings.isEmpty() && Iterables.isEmpty(rows.rowsFrom(""))) {
             warnings.add("no message was recorded from " + since + " to " + selection.at()
                     + (selection.maxAge() == null ? "; a higher max-age looks further back" : " within max-age"));
         }
         if (!recording.rules().isEmpty()) {
-            unrecordedTopic(caller, selection.entities(), loaded.snapshot.topics())
+            unrecordedTopic(caller, selection.entities(), loaded.coverage.topics())
                     .ifPresent(topic -> warnings.add("no history rule records topic names such as '" + topic + "'"));
         }
-        if (loaded.snapshot.incomplete() > 0) {
-            warnings.add("older values of " + Plural.entities(loaded.snapshot.incomplete()) + " may be missing, because"
-                    + " their topic names or fields keep changing, or because version 4.0.0 has recorded them");
+        if (loaded.coverage.incomplete() > 0) {
+            warnings.add(
+                    "older values or alarms of " + Plural.entities(loaded.coverage.incomplete()) + " may be missing,"
+                            + " because they have too many topic names, fields or alarms, or because version 4.0.0 recorded them");
         }
         ObjectNode members = JsonNodeFactory.instance
                 .objectNode()
@@ -132,7 +147,7 @@ public final class PastStates {
         return entity -> {
             caller.requireHistoryOf(entity);
             EntityPattern only = new EntityPattern(entity.value(), /* prefix= */ false);
-            return load(caller, new Snapshot.Selection(at, positionMaxAge, only, /* inside= */ null))
+            return load(caller, new SnapshotSelection(at, positionMaxAge, only, /* inside= */ null))
                     .table
                     .visibleIn(caller.state())
                     .get(entity.value())
@@ -152,11 +167,11 @@ public final class PastStates {
                 .findFirst();
     }
 
-    private Loaded load(Caller caller, Snapshot.Selection selection) {
+    private Loaded load(Caller caller, SnapshotSelection selection) {
         Key key = new Key(caller.history(), selection);
         Loaded loaded = recent.getIfPresent(key);
         if (loaded == null) {
-            loaded = loading.call(caller.owner(), () -> read(key));
+            loaded = read(key);
             recent.put(key, loaded);
         }
         return loaded;
@@ -165,20 +180,20 @@ public final class PastStates {
     private Loaded read(Key key) {
         StateTable table = new StateTable(Long.MAX_VALUE);
         try {
-            Snapshot snapshot = history.limitedTo(key.scope).snapshot(key.selection, Instant.now(), (id, state) -> {
-                table.put(id, state);
-                if (table.bytes() > maxBytes) {
-                    throw new TooComplexException(
-                            "select fewer entities with prefix; the past state has values" + StateView.NO_MEMORY);
-                }
-            });
-            return new Loaded(table, new WorldJoin(world, table), snapshot);
+            SnapshotCoverage coverage = history.limitedTo(key.scope)
+                    .snapshot(key.selection, Instant.now(), (id, state) -> {
+                        table.put(id, state);
+                        if (table.bytes() > maxBytes) {
+                            throw new TooComplexException(
+                                    "the past state needs more than an eighth of console.state-bytes");
+                        }
+                    });
+            return new Loaded(table, new WorldJoin(world, table), coverage);
         } catch (TooComplexException e) {
-            throw new HttpStatusException(422, String.valueOf(e.getMessage()));
+            throw new HttpStatusException(422, e.getMessage() + SELECT_FEWER);
         } catch (HistoryException e) {
             throw e.reason() == HistoryException.Reason.TIMED_OUT
-                    ? new HttpStatusException(
-                            422, "reading the past state takes too long; select fewer entities with prefix")
+                    ? new HttpStatusException(422, "Timed out reading the past state" + SELECT_FEWER)
                     : new HttpStatusException(503, String.valueOf(e.getMessage()));
         }
     }

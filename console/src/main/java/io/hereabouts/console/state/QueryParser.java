@@ -3,7 +3,7 @@ package io.hereabouts.console.state;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.StatePage.Cursor;
-import io.hereabouts.history.Snapshot;
+import io.hereabouts.history.SnapshotSelection;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
@@ -120,8 +120,8 @@ public final class QueryParser {
     }
 
     /** Returns the part of the history that the query needs at a past time. */
-    Snapshot.Selection selectionAt(Instant at) {
-        return new Snapshot.Selection(
+    SnapshotSelection selectionAt(Instant at) {
+        return new SnapshotSelection(
                 at,
                 maxAge().orElse(null),
                 new EntityPattern(Request.mqttString("prefix", parameters.getOrDefault("prefix", "")), true),

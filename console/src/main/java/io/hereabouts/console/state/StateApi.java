@@ -66,13 +66,12 @@ public final class StateApi {
                 HandlerType.GET,
                 "/api/state",
                 Permission.READ_STATE,
-                Routes.limited(searches, request -> search(request, false)));
+                past.limited(searches, request -> search(request, false)));
         routes.add(HandlerType.POST, "/api/state", Permission.READ_STATE, request -> {
             request.caller().require(Permission.READ_WORLD);
-            return Routes.limited(searches, permitted -> search(permitted, true))
-                    .answer(request);
+            return past.limited(searches, permitted -> search(permitted, true)).answer(request);
         });
-        routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, Routes.limited(lookups, this::feature));
+        routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, past.limited(lookups, this::feature));
         routes.add(
                 HandlerType.DELETE,
                 "/api/state/<id>",

@@ -106,7 +106,7 @@ final class StateView {
 
     private ObjectNode complete(ObjectNode answer) {
         if (members.has("at")) {
-            // A past state knows at most the geofence of the parameter inside, and an empty list would deny the others.
+            // A past state has no list of geofences. Null says so, whereas an empty list would mean "in none".
             answer.findValues("properties").forEach(properties -> ((ObjectNode) properties).putNull("geofences"));
         }
         answer.setAll(members);

@@ -214,7 +214,8 @@ public final class UploadsApi implements AutoCloseable {
             try {
                 ImportGuess guess = ImportGuess.of(converted.geoJson(), converted.layer(), choices, reading);
                 if (guess.format() != Format.GEOJSON) {
-                    throw new IOException("GDAL's result is no valid GeoJSON, or the options are those of a table");
+                    throw new IOException(
+                            "the layer cannot be read as features; remove any options that name the columns of a table");
                 }
                 return use.of(guess, converted, upload, reading, caller);
             } catch (IOException e) {
@@ -227,7 +228,7 @@ public final class UploadsApi implements AutoCloseable {
             throw new HttpStatusException(
                     415,
                     "This format needs GDAL, which is not installed where the console runs. " + commandFor(upload));
-        } catch (UntrustedGisFile.TooLargeException e) {
+        } catch (UntrustedGisFile.GisLimitException e) {
             throw new HttpStatusException(413, e.getMessage() + " " + commandFor(upload));
         } finally {
             Utils.delete(directory.toFile());

@@ -228,7 +228,7 @@ final class GdalUploadsIT {
     void shouldKillGdalAtItsDeadline() throws Exception {
         Path file = geoPackage(ROWS.formatted(-1));
 
-        assertThatExceptionOfType(UntrustedGisFile.TooLargeException.class)
+        assertThatExceptionOfType(UntrustedGisFile.GisLimitException.class)
                 .isThrownBy(() -> new UntrustedGisFile(scratch, Upload.MAX_BYTES, () -> {})
                         .convert(file, "a.gpkg", "t", System.getenv(), Duration.ofSeconds(5)))
                 .withMessageContaining("more than 5 s");
@@ -240,7 +240,7 @@ final class GdalUploadsIT {
     void shouldLimitTheOutputOfGdal() throws Exception {
         Path file = geoPackage(ROWS.formatted(20_000));
 
-        assertThatExceptionOfType(UntrustedGisFile.TooLargeException.class)
+        assertThatExceptionOfType(UntrustedGisFile.GisLimitException.class)
                 .isThrownBy(() -> new UntrustedGisFile(scratch, 1 << 20, () -> {})
                         .convert(file, "a.gpkg", "t", System.getenv(), Duration.ofMinutes(1)))
                 .withMessageContaining("larger than 1 MiB");

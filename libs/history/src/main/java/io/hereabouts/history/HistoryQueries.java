@@ -176,7 +176,7 @@ public final class HistoryQueries {
      *
      * @throws TooComplexException before any message is read, if the history has too many selected entities
      */
-    public Snapshot snapshot(Snapshot.Selection selection, Instant now, BiConsumer<String, EntityState> states)
+    public SnapshotCoverage snapshot(SnapshotSelection selection, Instant now, BiConsumer<String, EntityState> states)
             throws HistoryException {
         return database.read(sql -> new SnapshotSearch(sql, scope, selection).run(now, states));
     }

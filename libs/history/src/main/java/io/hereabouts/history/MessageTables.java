@@ -103,9 +103,13 @@ final class MessageTables {
         return id;
     }
 
-    /** Notes the time of each removal in the entity's last message of each live segment, with which it expires. */
+    /**
+     * Stores the time of a removal in the entity's last message, so that both expire together. Only the segments of the
+     * last day are changed, because a snapshot normally reads no older ones.
+     */
     static void markRemoved(Sql sql, List<Change.Removal> removals) throws SQLException {
-        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+        Instant since = removals.get(0).arrived().minus(SeriesKind.LEVEL.defaultMaxAge());
+        for (MessageSegment segment : MessageSegment.during(sql, new TimeRange(since, TimeRange.ALL.to()))) {
             if (segment.hasShapes() && !segment.replayed()) {
                 sql.batch(
                         """

@@ -48,7 +48,7 @@ final class SnapshotSearch {
     /** The limit on the entities of a search, each of which counts once for each segment that has it. */
     static final int MAX_ENTITIES = 250_000;
 
-    /** The limit on the shapes of one entity in one segment, and on the alarms of one entity. */
+    /** The limit on the shapes of one entity in one segment, and on the alarms that it has ever had. */
     private static final int MAX_KINDS = 128;
 
     /** The number of messages that are read in place of the shapes, if an entity has too many or a segment has none. */
@@ -71,23 +71,23 @@ final class SnapshotSearch {
 
     private final Sql sql;
     private final EntityScope scope;
-    private final Snapshot.Selection selection;
+    private final SnapshotSelection selection;
     private final TimeRange range;
 
     /** The states of the entities that are being read. */
     private final Map<Source, RecordedState> states = new HashMap<>();
 
-    private final Set<Source> incomplete = new HashSet<>();
+    private final Set<String> incomplete = new HashSet<>();
     private final LongSummaryStatistics replayedTimes = new LongSummaryStatistics();
 
-    SnapshotSearch(Sql sql, EntityScope scope, Snapshot.Selection selection) {
+    SnapshotSearch(Sql sql, EntityScope scope, SnapshotSelection selection) {
         this.sql = sql;
         this.scope = scope;
         this.selection = selection;
         this.range = selection.range();
     }
 
-    Snapshot run(Instant now, BiConsumer<String, EntityState> consumer) throws SQLException {
+    SnapshotCoverage run(Instant now, BiConsumer<String, EntityState> consumer) throws SQLException {
         Map<MessageSegment, Set<String>> plan = listEntities();
         SortedSet<String> all = new TreeSet<>();
         plan.values().forEach(all::addAll);
@@ -107,7 +107,7 @@ final class SnapshotSearch {
                 Source source = sourceOf(entity);
                 if (source != null) {
                     consumer.accept(entity, state(source).toRecord());
-                    incompleteEntities += incomplete.contains(source) ? 1 : 0;
+                    incompleteEntities += incomplete.contains(entity) ? 1 : 0;
                 }
             }
             states.clear();
@@ -119,13 +119,13 @@ final class SnapshotSearch {
                 ? List.of()
                 : List.of(new TimeRange(
                         Instant.ofEpochMilli(replayedTimes.getMin()), Instant.ofEpochMilli(replayedTimes.getMax())));
-        return new Snapshot(
+        return new SnapshotCoverage(
                 Coverage.load(sql, recordings, replays, range, now),
                 recordings.stream().map(Recording::filter).toList(),
                 incompleteEntities);
     }
 
-    /** As in a series of levels, replayed messages count only if no live message is recent enough. */
+    /** Returns the live source if it is recent enough, otherwise the replayed source, or null. Levels do the same. */
     private @Nullable Source sourceOf(String entity) {
         Duration maxAge = selection.maxAge();
         long notBefore = (maxAge == null ? range.from() : selection.at().minus(maxAge)).toEpochMilli();
@@ -150,9 +150,9 @@ final class SnapshotSearch {
             }
             listed += entities.size();
             if (listed > MAX_ENTITIES) {
-                throw new TooComplexException("the history from " + range.from() + " to " + selection.at()
-                        + " has more than " + MAX_ENTITIES + " entities, if each counts once for each day;"
-                        + " select fewer with prefix, or give a lower max-age");
+                throw new TooComplexException(
+                        "the history from " + range.from() + " to " + selection.at() + " has more than " + MAX_ENTITIES
+                                + " entities (an entity counts once for each day and history rule)");
             }
             plan.put(segment, entities);
         }
@@ -200,7 +200,7 @@ final class SnapshotSearch {
                         MESSAGE_COLUMNS + ", removed", "(" + newest.text() + ") newest", newest.parameters())
                 .then("ORDER BY kafka_offset");
         if (sql.list(oldestFirst, row -> addMessage(segment, row)).size() == NEWEST_MESSAGES) {
-            incomplete.add(new Source(entity, segment.replayed()));
+            incomplete.add(entity);
         }
     }
 
@@ -223,12 +223,15 @@ final class SnapshotSearch {
         return state;
     }
 
-    /** Adds the alarms and silences whose last event has begun them, however long ago. */
+    /** Adds each alarm whose last event is {@code raised}, and each silence whose last event is {@code silent}. */
     private void readAlerts(List<String> entities) throws SQLException {
         Kinds alerts = new Kinds("events", ALERT, IS_ALERT, "id");
-        String columns = "entity, replayed, event, rule, geofence, coalesce(since, time)";
+        String columns = "entity, replayed, event, rule, geofence, coalesce(since, time), listed_id, number";
         // With a condition on the kind of event in SQL, PostgreSQL would read all such events.
         sql.scan(lastOfEach(alerts, columns, entities, TimeRange.ALL.from()).atVisibleGeofence(scope), row -> {
+            if (row.getInt(8) > MAX_KINDS) {
+                incomplete.add(row.getString(7));
+            }
             if ("silent".equals(row.getString(3))) {
                 stateOf(row).addSilence(row.getString(4));
             } else if ("raised".equals(row.getString(3))) {

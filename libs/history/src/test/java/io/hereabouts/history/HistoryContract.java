@@ -716,6 +716,31 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldShowARemovedEntityAgainThatReturnsUnchanged() throws Exception {
+        new Partition()
+                .add(NOON, VAN, Publications.dated("fleet/7", NOON, 1, "1"))
+                .add(NOON.plusSeconds(10), VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
+                .add(NOON.plusSeconds(20), VAN, Publications.dated("fleet/7", NOON, 1, "1"))
+                .recordWith(FLEET);
+
+        assertThat(stateAt(NOON.plusSeconds(20))).containsOnlyKeys(VAN);
+    }
+
+    @Test
+    void shouldReportAPastStateAsIncompleteIfAnEntityHadTooManyAlarms() throws Exception {
+        new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
+        Partition events = new Partition();
+        for (int rule = 0; rule < 200; rule++) {
+            events.add(NOON, VAN, alert("raised", "rule-" + rule, NOON));
+        }
+        events.recordWith(ALL_EVENTS);
+        var selection = new SnapshotSelection(NOON, null, EntityPattern.parse(VAN), null);
+
+        assertThat(queries.snapshot(selection, NOON, (id, state) -> {}).incomplete())
+                .isOne();
+    }
+
+    @Test
     void shouldGiveTheAlarmsSilencesAndVisitsOfAPastState() throws Exception {
         Instant raised = NOON.minus(Duration.ofDays(40));
         new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
@@ -754,11 +779,11 @@ abstract class HistoryContract {
             log.add(time, "van/8", fix("fleet/8", time, second / 10.0, "{}"));
         }
         log.recordWith(FLEET);
-        var selection = new Snapshot.Selection(NOON.plusSeconds(400), null, new EntityPattern("van/", true), null);
+        var selection = new SnapshotSelection(NOON.plusSeconds(400), null, new EntityPattern("van/", true), null);
 
         for (int incomplete = 1; incomplete <= 2; incomplete++) {
             List<Double> lons = new ArrayList<>();
-            Snapshot snapshot = queries.snapshot(
+            SnapshotCoverage snapshot = queries.snapshot(
                     selection, day(1), (id, state) -> lons.add(state.getFix().getLon()));
             assertThat(lons).containsExactly(40.0, 40.0);
             assertThat(snapshot.incomplete()).isEqualTo(incomplete);
@@ -788,11 +813,11 @@ abstract class HistoryContract {
                         .formatted(
                                 MessageSegment.during(sql, TimeRange.ALL).get(0).table()),
                 SnapshotSearch.MAX_ENTITIES));
-        var all = new Snapshot.Selection(NOON, null, new EntityPattern("", true), null);
+        var all = new SnapshotSelection(NOON, null, new EntityPattern("", true), null);
 
         assertThatThrownBy(() -> queries.snapshot(all, NOON, (id, state) -> fail("has read " + id)))
                 .isInstanceOf(TooComplexException.class)
-                .hasMessageContaining("prefix");
+                .hasMessageContaining("more than 250000 entities");
         assertThat(stateAt(queries.limitedTo(EntityScope.of(List.of(EntityPattern.parse("van/*")))), NOON, null, null))
                 .containsOnlyKeys(VAN);
     }
@@ -811,7 +836,7 @@ abstract class HistoryContract {
             throws HistoryException {
         Map<String, EntityState> states = new TreeMap<>();
         var unused = history.snapshot(
-                new Snapshot.Selection(at, maxAge, new EntityPattern("", true), inside), day(9), states::put);
+                new SnapshotSelection(at, maxAge, new EntityPattern("", true), inside), day(9), states::put);
         return states;
     }
 

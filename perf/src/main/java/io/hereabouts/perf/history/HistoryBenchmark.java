@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
-import io.hereabouts.history.Snapshot;
+import io.hereabouts.history.SnapshotSelection;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.perf.harness.Benchmark;
 import io.hereabouts.perf.harness.KafkaCluster;
@@ -171,7 +171,7 @@ public final class HistoryBenchmark extends Benchmark {
     }
 
     private double snapshotMillis(FleetDay day, HistoryDatabase database) throws HistoryException {
-        var selection = new Snapshot.Selection(
+        var selection = new SnapshotSelection(
                 day.randomTime(), /* maxAge= */ null, new EntityPattern("", /* prefix= */ true), /* inside= */ null);
         List<String> found = new ArrayList<>();
         long begin = System.nanoTime();

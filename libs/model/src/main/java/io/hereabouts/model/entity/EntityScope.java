@@ -53,7 +53,9 @@ public final class EntityScope {
     /** Returns patterns that match the ids which are in this scope and also match the given pattern. */
     public List<EntityPattern> patternsWithin(EntityPattern given) {
         Map.Entry<String, EntityPattern> wider = patterns.floorEntry(given.text());
-        return contains(given.text()) && (!given.prefix() || wider.getValue().prefix())
+        return wider != null
+                        && wider.getValue().matches(given.text())
+                        && (!given.prefix() || wider.getValue().prefix())
                 ? List.of(given)
                 : patterns.values().stream()
                         .filter(each -> given.matches(each.text()))

@@ -151,7 +151,7 @@ public record EventWording(ZoneId zone, Optional<String> consoleUrl, Map<String,
         }
         // An average can have 17 digits.
         double number = value.doubleValue();
-        return value.isFloatingPointNumber() && Math.abs(number) < 1e6
+        return value.isFloatingPointNumber() && Math.abs(number) < 1e6 && Math.abs(number) >= 1e-6
                 ? new BigDecimal(number, PRECISION).stripTrailingZeros().toPlainString()
                 : Excerpt.of(value.asText(), MAX_NAME_LENGTH);
     }

@@ -39,7 +39,8 @@ final class GdalSandbox implements GdalProcess.Launcher {
             // With SpatiaLite, a table of a GeoPackage can be any local file, as in "USING VirtualText('/etc/passwd')".
             "SPATIALITE_LOAD", "FALSE",
             // This forbids the views of a GeoPackage to call the SQL functions that GDAL adds.
-            "OGR_SQLITE_PRAGMA", "trusted_schema=OFF",
+            // A view that sorts without end must also exhaust the limited memory, and not the disk.
+            "OGR_SQLITE_PRAGMA", "trusted_schema=OFF,temp_store=MEMORY",
             // Every HTTP request fails, because libcurl refuses a proxy with an unknown scheme.
             "GDAL_HTTP_PROXY", "none://none",
             "PROJ_NETWORK", "OFF",
@@ -49,15 +50,19 @@ final class GdalSandbox implements GdalProcess.Launcher {
     private final Map<String, String> environment = new HashMap<>();
     private final Duration timeout;
     private final long deadline;
+    private final Runnable requireWanted;
 
     /**
      * Asks GDAL for its drivers, in order to disable them.
      *
      * @param inherited the environment variables of this process
      * @param timeout the time after which all programs are killed
+     * @param requireWanted is called every second, on another thread; if it throws, the program is killed
      * @throws UntrustedGisFile.NoGdalException if GDAL is not on the {@code PATH}
      */
-    GdalSandbox(Map<String, String> inherited, Duration timeout, Path directory) throws IOException {
+    GdalSandbox(Map<String, String> inherited, Duration timeout, Path directory, Runnable requireWanted)
+            throws IOException {
+        this.requireWanted = requireWanted;
         this.timeout = timeout;
         this.deadline = System.nanoTime() + timeout.toNanos();
         environment.putAll(inherited);
@@ -74,8 +79,11 @@ final class GdalSandbox implements GdalProcess.Launcher {
         }
         List<String> drivers =
                 DRIVER.matcher(formats).results().map(each -> each.group(1)).toList();
-        if (ogrinfo.exitValue() != 0 || !drivers.contains("GeoJSON")) {
-            throw new IOException("GDAL's 'ogrinfo --formats' does not list the drivers");
+        if (ogrinfo.exitValue() != 0
+                || !drivers.contains("GeoJSON")
+                || drivers.size()
+                        != formats.lines().filter(line -> line.startsWith(" ")).count()) {
+            throw new IOException("GDAL's 'ogrinfo --formats' does not list the drivers in the expected form");
         }
         environment.put(
                 "OGR_SKIP",
@@ -94,9 +102,20 @@ final class GdalSandbox implements GdalProcess.Launcher {
         builder.environment().putAll(environment);
         Process process = builder.start();
         // Unlike the process, its handle leaves the streams open for their readers.
-        CompletableFuture.delayedExecutor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(process.toHandle()::destroyForcibly);
+        watch(process.toHandle());
         return process;
+    }
+
+    private void watch(ProcessHandle process) {
+        var unused = CompletableFuture.runAsync(
+                        requireWanted, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run))
+                .whenComplete((wanted, cancellation) -> {
+                    if (cancellation != null || hasTimedOut()) {
+                        process.destroyForcibly();
+                    } else if (process.isAlive()) {
+                        watch(process);
+                    }
+                });
     }
 
     boolean hasTimedOut() {

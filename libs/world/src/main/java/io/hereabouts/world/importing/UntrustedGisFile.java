@@ -49,8 +49,8 @@ public final class UntrustedGisFile {
     public static final class NoGdalException extends IOException {}
 
     /** Thrown if the file needs more time or space than the limits allow. */
-    public static final class TooLargeException extends IOException {
-        TooLargeException(String message) {
+    public static final class GisLimitException extends IOException {
+        GisLimitException(String message) {
             super(message);
         }
     }
@@ -78,7 +78,7 @@ public final class UntrustedGisFile {
      *
      * @param directory an empty directory, which the caller must delete
      * @param maxBytes the limit on the unpacked files together, and also on the GeoJSON
-     * @param requireWanted is called while bytes are copied, and can cancel the conversion by throwing
+     * @param requireWanted is called now and then, on any thread, and can cancel the conversion by throwing
      */
     public UntrustedGisFile(Path directory, long maxBytes, Runnable requireWanted) {
         this.directory = directory;
@@ -101,14 +101,15 @@ public final class UntrustedGisFile {
         if (datasets.isEmpty()) {
             return Optional.empty();
         }
-        GdalSandbox gdal = new GdalSandbox(environment, timeout, directory);
+        GdalSandbox gdal = new GdalSandbox(environment, timeout, directory, requireWanted);
         try {
             return Optional.of(convert(gdal, layer));
-        } catch (TooLargeException e) {
+        } catch (GisLimitException e) {
             throw e;
         } catch (IOException e) {
+            requireWanted.run();
             if (gdal.hasTimedOut()) {
-                throw new TooLargeException("GDAL needs more than " + timeout.toSeconds() + " s for the file.");
+                throw new GisLimitException("GDAL needs more than " + timeout.toSeconds() + " s for the file.");
             }
             String paths = Pattern.quote(directory.toString()) + "/\\d+\\.[a-z]+";
             String message = String.valueOf(e.getMessage()).replaceFirst("^" + paths + ": ", "");
@@ -145,7 +146,7 @@ public final class UntrustedGisFile {
                     stems.add(name.group(1));
                 }
                 if (stems.size() > MAX_DATASETS) {
-                    throw new TooLargeException("The archive has more than " + MAX_DATASETS + " data sets.");
+                    throw new GisLimitException("The archive has more than " + MAX_DATASETS + " data sets.");
                 }
                 String extension = name.group(3).toLowerCase(Locale.ROOT);
                 Path file = directory.resolve(stems.indexOf(name.group(1)) + "." + extension);
@@ -233,7 +234,7 @@ public final class UntrustedGisFile {
                 requireWanted.run();
                 total += n;
                 if (total > limit) {
-                    throw new TooLargeException(
+                    throw new GisLimitException(
                             "Unpacked or as GeoJSON, the file is larger than " + (maxBytes >> 20) + " MiB.");
                 }
                 out.write(buffer, 0, n);
