@@ -3,10 +3,14 @@ package io.hereabouts.console.live;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.console.state.PayloadJson;
+import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geometry.MarkerPoint;
+import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -23,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.locationtech.jts.geom.Coordinate;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * A bounded buffer between an MQTT subscription and a browser, so that a slow browser never slows down the
@@ -36,6 +40,8 @@ import org.locationtech.jts.geom.Coordinate;
  * Thread-safe.
  */
 final class LiveBuffer {
+
+    private static final int MAX_LABEL_LENGTH = 64;
 
     static final int MAX_MESSAGES = 50;
 
@@ -70,13 +76,40 @@ final class LiveBuffer {
      * @param position longitude and latitude of the new fix, or else of the entity in the world model; null if neither
      *     exists
      * @param fixTime the event time of the new fix; null if there is no new fix
+     * @param name the beginning of the entity's name in the world model
+     * @param shape whether the position stands for a line or an area
      */
-    record Thing(String id, @Nullable List<Double> position, @Nullable Instant fixTime, List<ObjectNode> payloads) {}
+    record Thing(
+            String id,
+            @Nullable List<Double> position,
+            @Nullable Instant fixTime,
+            @Nullable String name,
+            boolean shape,
+            List<ObjectNode> payloads) {
+
+        private static Thing of(String id, @Nullable Fix fix, Optional<PhysicalEntity> entity) {
+            String name = entity.map(WorldIndex::name)
+                    .map(each -> Excerpt.of(each, MAX_LABEL_LENGTH))
+                    .orElse(null);
+            if (fix != null) {
+                List<Double> position =
+                        List.of(fix.location().lon(), fix.location().lat());
+                return new Thing(id, position, Instant.ofEpochMilli(fix.time()), name, false, new ArrayList<>());
+            }
+            Optional<Geometry> geometry =
+                    entity.filter(PhysicalEntity::hasGeometry).map(PhysicalEntity::geometry);
+            List<Double> position = geometry.map(MarkerPoint::of)
+                    .map(at -> List.of(at.getX(), at.getY()))
+                    .orElse(null);
+            boolean isShape = geometry.map(Geometry::getDimension).orElse(0) > 0;
+            return new Thing(id, position, null, name, isShape, new ArrayList<>());
+        }
+    }
 
     /** Identifies a thing's payload on one topic name. With an empty topic name, it identifies the thing's position. */
     private record Key(String thing, String topic) {}
 
-    private record Fix(Location location, long time) {}
+    private record Fix(Location location, long time, boolean isOfEntity) {}
 
     private final UserPropertyNames names;
     private final List<LiveMessage> messages = new ArrayList<>();
@@ -123,7 +156,7 @@ final class LiveBuffer {
         if (location.isPresent()
                 && (fixes.size() < MAX_CHANGES || fixes.containsKey(thing))
                 && advance(new Key(thing, ""), time)) {
-            fixes.put(thing, new Fix(location.get(), time));
+            fixes.put(thing, new Fix(location.get(), time, entity.isPresent()));
         }
         if ((payloads.size() < MAX_CHANGES || payloads.containsKey(key))
                 && (advance(key, time) || countsIfLate(topic, publish))) {
@@ -183,10 +216,10 @@ final class LiveBuffer {
     /**
      * Removes and returns the messages and changes that have arrived since the previous call.
      *
-     * @param places returns the position of an entity in the world model. It may block, because it is called without
+     * @param places looks up an entity in the world model. It may block, because it is called without
      *     the lock that {@link #add} needs.
      */
-    Batch drain(Function<String, Optional<Coordinate>> places) {
+    Batch drain(Function<String, Optional<PhysicalEntity>> places) {
         Batch batch;
         Map<String, Fix> newFixes;
         Map<Key, StatePayload> newPayloads;
@@ -202,22 +235,12 @@ final class LiveBuffer {
             nameLength = 0;
         }
         Map<String, Thing> things = new LinkedHashMap<>();
-        newFixes.forEach((id, fix) -> things.put(
-                id,
-                new Thing(
-                        id,
-                        List.of(fix.location().lon(), fix.location().lat()),
-                        Instant.ofEpochMilli(fix.time()),
-                        new ArrayList<>())));
-        newPayloads.forEach((key, payload) -> things.computeIfAbsent(
-                        key.thing(),
-                        id -> new Thing(
-                                id,
-                                places.apply(id).map(at -> List.of(at.x, at.y)).orElse(null),
-                                null,
-                                new ArrayList<>()))
-                .payloads()
-                .add(PayloadJson.of(payload)));
+        newFixes.forEach(
+                (id, fix) -> things.put(id, Thing.of(id, fix, fix.isOfEntity() ? places.apply(id) : Optional.empty())));
+        newPayloads.forEach(
+                (key, payload) -> things.computeIfAbsent(key.thing(), id -> Thing.of(id, null, places.apply(id)))
+                        .payloads()
+                        .add(PayloadJson.of(payload)));
         batch.things().addAll(things.values());
         return batch;
     }

@@ -6,7 +6,6 @@ import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.security.Permission;
@@ -16,7 +15,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.locationtech.jts.geom.Coordinate;
 
 /**
  * Streams the messages of a subscription to a browser as newline-delimited JSON. It writes on the thread of the HTTP
@@ -41,7 +39,7 @@ final class LiveStream {
     private final IndexedWorld world;
 
     /**
-     * The world model for looking up the positions of entities. Empty if the caller lacks the permission
+     * The world model for looking up the positions and names of entities. Empty if the caller lacks the permission
      * {@code read-world}, or if the world model is unavailable.
      */
     private Optional<WorldIndex> places = Optional.empty();
@@ -100,10 +98,8 @@ final class LiveStream {
         }
     }
 
-    private Optional<Coordinate> place(String id) {
-        return places.flatMap(index -> index.entity(EntityId.of(id)))
-                .filter(PhysicalEntity::hasGeometry)
-                .map(entity -> MarkerPoint.of(entity.geometry()).getCoordinate());
+    private Optional<PhysicalEntity> place(String id) {
+        return places.flatMap(index -> index.entity(EntityId.of(id)));
     }
 
     private void write(Object line) throws IOException {

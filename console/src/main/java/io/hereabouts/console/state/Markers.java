@@ -1,129 +1,186 @@
 package io.hereabouts.console.state;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.math.Quantiles;
 import io.hereabouts.console.map.BoundingBox;
-import io.hereabouts.model.geometry.MarkerPoint;
+import io.hereabouts.model.text.Timestamps;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
-import org.locationtech.jts.geom.CoordinateXY;
-import org.locationtech.jts.geom.Point;
 
 /**
- * Chooses the markers for one view of the map. Each entity has its own marker while there are at most {@link #MAX}.
- * Beyond that, the entities in one cell of a grid share a marker, so the size of an answer does not depend on the
- * number of entities. Lines and areas keep their own markers while they fit, so that the map can color them. Stateless.
+ * A request for the content of the map. At most {@link #MAX} entities get a marker of their own. The others form the
+ * <em>crowd</em>, which is summarized on a hexagonal grid, so the size of an answer does not depend on the number of
+ * entities. Immutable.
+ *
+ * @param field the path of the number that colors the map, such as {@code engine.rpm}; empty if there is none
+ * @param maxCells the maximum number of grid cells in the viewport, at most {@link #MAX_CELLS}
  */
-final class Markers {
+record Markers(BoundingBox viewport, String field, int maxCells) {
 
     static final int MAX = 2_000;
+    static final int MAX_CELLS = 10_000;
+
+    /** A grid needs a few cells to cover a viewport whose borders are not on the grid. */
+    private static final int MIN_CELLS = 16;
 
     /**
-     * The maximum number of grid cells in a view. On a desktop screen, each cell is then large enough to display its
-     * count.
+     * The payload bytes of a crowd that one request decodes, besides those of one entity in each cell. This is enough
+     * for all of 7,000 scooters. The values of a larger crowd are sampled.
      */
-    static final int MAX_CELLS = 600;
+    private static final int SAMPLE_BYTES = 1 << 20;
 
     /** The highest latitude that a Web Mercator map shows. */
     private static final double MAX_LATITUDE = 85.06;
 
-    /**
-     * The size of the smallest grid cell, about 2 cm. Entities at the same point share a marker at every zoom level.
-     */
-    private static final double MIN_CELL_DEGREES = 0x1p-22;
+    /** The width of the smallest grid cell, about 20 cm. */
+    private static final double MIN_CELL_DEGREES = 0x1p-19;
 
-    /**
-     * A marker on the map, for one entity or for all entities in a grid cell.
-     *
-     * @param entity the entity that the marker displays: the first entity in the cell with the highest urgency
-     * @param count the number of entities that share the marker
-     * @param mean the mean of the centers of those entities; null if {@code count} is 1
-     */
-    record Marker(StateRow entity, int count, @Nullable Coordinate mean) {
+    /** The distance between two rows of the grid, in cell widths. */
+    private static final double ROW_HEIGHT = Math.sqrt(3) / 2;
 
-        static Marker of(StateRow entity) {
-            return new Marker(entity, 1, null);
-        }
+    /** The kinds of entities, in the order in which they get their own markers. */
+    private enum Kind {
+        ALARMED,
+        AREA,
+        SILENT,
+        LINE,
+        POINT;
 
-        /** Returns the position of the marker, or null if the entity has neither a fix nor a geometry. */
-        @Nullable
-        Point point() {
-            if (!entity.hasPlace()) {
-                return null;
+        static Kind of(StateRow entity) {
+            if (entity.isAlarmed() || entity.isSilent()) {
+                return entity.isAlarmed() ? ALARMED : SILENT;
             }
-            return mean == null
-                    ? MarkerPoint.of(entity.geometry())
-                    : entity.geometry().getFactory().createPoint(mean);
-        }
-
-        private Marker with(StateRow other) {
-            Coordinate before = mean == null ? entity.centre() : mean;
-            Coordinate added = other.centre();
-            return new Marker(
-                    urgency(other) > urgency(entity) ? other : entity,
-                    count + 1,
-                    new CoordinateXY(
-                            before.x + (added.x - before.x) / (count + 1),
-                            before.y + (added.y - before.y) / (count + 1)));
-        }
-
-        private static int urgency(StateRow entity) {
-            return (entity.isAlarmed() ? 2 : 0) + (entity.isSilent() ? 1 : 0);
+            return !entity.isShape() ? POINT : entity.geometry().getDimension() == 1 ? LINE : AREA;
         }
     }
 
     private record Cell(long column, long row) {}
 
-    private Markers() {}
+    Markers {
+        maxCells = Math.max(MIN_CELLS, maxCells);
+    }
 
     /**
-     * Returns the markers for a view of the map.
+     * Adds {@code markers}, {@code crowd}, {@code fields} and {@code aggregatedField} to an overview. All entities of a
+     * {@link Kind} get their own markers, or none does, because an arbitrary part of them would misstate their density.
      *
      * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each
      *     request
+     * @param feature returns the GeoJSON Feature of an entity
      */
-    static List<Marker> of(List<StateRow> entities, BoundingBox viewport) {
-        if (entities.size() <= MAX) {
-            return entities.stream().map(Marker::of).toList();
-        }
-        double size = cellDegrees(viewport);
-        Map<Cell, Marker> cells = new LinkedHashMap<>();
-        List<Marker> markers = new ArrayList<>();
-        boolean shapesFit = entities.stream().filter(Markers::isShape).count() <= MAX - MAX_CELLS;
-        for (StateRow entity : entities) {
-            Coordinate at = entity.centre();
-            if (shapesFit && isShape(entity)) {
-                markers.add(Marker.of(entity));
-            } else if (viewport.contains(at)) {
-                cells.compute(
-                        new Cell((long) Math.floor(at.x / size), (long) Math.floor(mercator(at.y) / size)),
-                        (cell, marker) -> marker == null ? Marker.of(entity) : marker.with(entity));
+    void write(List<StateRow> entities, Function<StateRow, ObjectNode> feature, ObjectNode answer) {
+        MapFields fields = new MapFields(field);
+        ArrayNode markers = answer.putArray("markers");
+        List<StateRow> crowd = new ArrayList<>();
+        Map<Kind, List<StateRow>> kinds = entities.stream()
+                .collect(Collectors.groupingBy(Kind::of, () -> new EnumMap<>(Kind.class), Collectors.toList()));
+        for (List<StateRow> kind : kinds.values()) {
+            if (markers.size() + kind.size() > MAX) {
+                kind.stream().filter(each -> viewport.contains(each.centre())).forEach(crowd::add);
+                continue;
+            }
+            for (StateRow entity : kind) {
+                ObjectNode marker = feature.apply(entity);
+                marker.withObjectProperty("properties").put("value", fields.read(entity));
+                markers.add(marker);
             }
         }
-        markers.addAll(cells.values());
-        return markers;
+        answer.set("crowd", crowd.isEmpty() ? null : summarize(crowd, fields));
+        fields.names().forEach(answer.putArray("fields")::add);
+        answer.put("aggregatedField", fields.aggregated());
     }
 
-    private static boolean isShape(StateRow entity) {
-        return !entity.hasFix() && entity.geometry().getDimension() > 0;
+    private ObjectNode summarize(List<StateRow> crowd, MapFields fields) {
+        double width = cellDegrees();
+        Map<Cell, List<StateRow>> cells = new LinkedHashMap<>();
+        long bytes = 0;
+        for (StateRow entity : crowd) {
+            cells.computeIfAbsent(cellAt(entity.centre(), width), unused -> new ArrayList<>())
+                    .add(entity);
+            bytes += entity.payloads().bytes();
+        }
+        boolean areShapes = crowd.stream().allMatch(StateRow::isShape);
+        long step = 1 + bytes / SAMPLE_BYTES;
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("cellWidth", width)
+                .put("shape", areShapes)
+                .put("fixTime", newestFix(crowd));
+        ArrayNode rows = json.putArray("cells");
+        for (List<StateRow> members : cells.values()) {
+            // The sum of a district says nothing about the stations around it.
+            List<Double> values = sample(
+                    members.stream().filter(each -> each.isShape() == areShapes).toList(), step, fields);
+            rows.addArray()
+                    .add(mean(members, Coordinate.X))
+                    .add(mean(members, Coordinate.Y))
+                    .add(members.size())
+                    .add(members.stream().filter(StateRow::isAlarmed).count())
+                    .add(members.stream().filter(StateRow::isSilent).count())
+                    .add(values.isEmpty() ? null : Quantiles.median().compute(values));
+        }
+        return json;
+    }
+
+    private static List<Double> sample(List<StateRow> members, long step, MapFields fields) {
+        List<Double> values = new ArrayList<>();
+        for (long index = 0; index < members.size(); index += step) {
+            Double value = fields.read(members.get((int) index));
+            if (value != null) {
+                values.add(value);
+            }
+        }
+        return values;
+    }
+
+    /** Returns the mean longitude or latitude, rounded to about 10 cm. */
+    private static BigDecimal mean(List<StateRow> members, int axis) {
+        double sum = members.stream()
+                .mapToDouble(each -> each.centre().getOrdinate(axis))
+                .sum();
+        return BigDecimal.valueOf(sum / members.size()).setScale(6, RoundingMode.HALF_EVEN);
+    }
+
+    private static @Nullable String newestFix(List<StateRow> crowd) {
+        return crowd.stream()
+                .filter(StateRow::hasFix)
+                .map(StateRow::eventTime)
+                .max(Long::compare)
+                .map(Timestamps::format)
+                .orElse(null);
+    }
+
+    /** Returns the cell of a position. Every other row is shifted by half a cell, so each cell has six neighbors. */
+    private static Cell cellAt(Coordinate at, double width) {
+        long row = (long) Math.floor(mercator(at.y) / (width * ROW_HEIGHT));
+        return new Cell((long) Math.floor(at.x / width + (row & 1) / 2.0), row);
     }
 
     /**
-     * Returns the smallest cell size, in degrees, that covers the viewport with at most {@link #MAX_CELLS} cells. The
-     * size is a power of two, so that the cells stay the same while the user pans the map.
+     * Returns the smallest cell width, in degrees of longitude, that covers the viewport with at most {@link #maxCells}
+     * cells. The width is a power of √2, so that the cells stay the same while the user pans the map.
      */
-    private static double cellDegrees(BoundingBox viewport) {
-        double height = mercator(viewport.north()) - mercator(viewport.south());
-        double size = MIN_CELL_DEGREES;
-        while ((viewport.width() / size + 3) * (height / size + 2) > MAX_CELLS) {
-            size *= 2;
+    private double cellDegrees() {
+        double height = (mercator(viewport.north()) - mercator(viewport.south())) / ROW_HEIGHT;
+        double width = MIN_CELL_DEGREES;
+        while ((viewport.width() / width + 4) * (height / width + 2) > maxCells) {
+            width *= Math.sqrt(2);
         }
-        return size;
+        return width;
     }
 
-    /** Projects a latitude with Web Mercator, as the map does, so that grid cells are square on the screen. */
+    /** Projects a latitude with Web Mercator, as the map does, so that grid cells are regular on the screen. */
     private static double mercator(double latitude) {
         double radians = Math.toRadians(Math.max(-MAX_LATITUDE, Math.min(MAX_LATITUDE, latitude)));
         return Math.toDegrees(Math.log(Math.tan(Math.PI / 4 + radians / 2)));

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.map.Clusters;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * number of entities.
  *
  * @param search tests the id and name of an entity, or its payloads; null to list all entities
- * @param viewport the visible part of the map. If null, the response has no markers, but the bounding box of the
+ * @param map the requested content of the map. If null, the response has no markers, but the bounding box of the
  *     largest cluster of entities.
  * @param paging the requested page of the list
  * @param hasNames whether the user may see and search the names that entities have in the world model
@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 record Overview(
         @Nullable Predicate<String> search,
         StatusFilter status,
-        @Nullable BoundingBox viewport,
+        @Nullable Markers map,
         Paging paging,
         boolean hasNames) {
 
-    /** The budget for the entities with details in the list, and also for those in the markers. */
+    /** The budget for the entities with details in the list. */
     private static final int DETAIL_BYTES = 2 << 20;
 
     private static final int LIST_ITEM_BYTES = 100;
@@ -90,7 +90,7 @@ record Overview(
             if (listed.size() > paging.limit() + 1) {
                 listed.pollLast();
             }
-            if (row.hasPlace() && (viewport == null || viewport.intersects(row.box()))) {
+            if (row.hasPlace() && (map == null || map.viewport().intersects(row.box()))) {
                 visible.add(row);
             }
         }
@@ -106,10 +106,11 @@ record Overview(
                         listed.size() > paging.limit()
                                 ? new Paging.Cursor(sortKey(listed.last()), 0).toString()
                                 : null);
-        write(listed.stream().limit(paging.limit()).map(Markers.Marker::of).toList(), answer.putArray("list"));
-        write(viewport == null ? List.of() : Markers.of(visible, viewport), answer.putArray("markers"));
-        if (viewport == null) {
-            answer.putPOJO("densest", densest(visible));
+        write(listed.stream().limit(paging.limit()).toList(), answer.putArray("list"));
+        if (map == null) {
+            answer.putPOJO("densest", densest(visible)).putArray("markers");
+        } else {
+            map.write(visible, row -> feature(row, false), answer);
         }
         return answer;
     }
@@ -149,26 +150,18 @@ record Overview(
     }
 
     /**
-     * Adds a Feature for each marker. The smallest entities get their details first, so that a few huge entities cannot
+     * Adds a Feature for each row. The smallest entities get their details first, so that a few huge entities cannot
      * take the details away from the others.
      */
-    private void write(List<Markers.Marker> markers, ArrayNode features) {
-        int[] sizes = markers.stream()
-                .mapToInt(marker -> sizeOfDetails(marker.entity()))
-                .toArray();
+    private void write(List<StateRow> rows, ArrayNode features) {
+        int[] sizes = rows.stream().mapToInt(Overview::sizeOfDetails).toArray();
         ObjectNode[] written = new ObjectNode[sizes.length];
         AnswerBudget details = new AnswerBudget(Request.JSON, DETAIL_BYTES);
         IntStream.range(0, sizes.length)
                 .boxed()
                 .sorted(Comparator.comparingInt(i -> sizes[i]))
-                .forEachOrdered(i -> {
-                    Markers.Marker marker = markers.get(i);
-                    // A shared marker has no details, because those of one entity would not describe the other
-                    // entities.
-                    written[i] = marker.count() == 1 && !details.isSpent()
-                            ? details.charge(feature(marker, StateFeatures.of(marker.entity(), OptionalDouble.empty())))
-                            : feature(marker, StateFeatures.withoutDetails(marker.entity(), OptionalDouble.empty()));
-                });
+                .forEachOrdered(i -> written[i] =
+                        details.isSpent() ? feature(rows.get(i), false) : details.charge(feature(rows.get(i), true)));
         features.addAll(List.of(written));
     }
 
@@ -179,12 +172,15 @@ record Overview(
                 + LIST_ITEM_BYTES * (row.geofences().size() + row.alarms().size() + categories);
     }
 
-    private ObjectNode feature(Markers.Marker marker, ObjectNode state) {
-        state.putPOJO("geometry", marker.point());
+    private ObjectNode feature(StateRow row, boolean hasDetails) {
+        ObjectNode state = hasDetails
+                ? StateFeatures.of(row, OptionalDouble.empty())
+                : StateFeatures.withoutDetails(row, OptionalDouble.empty());
+        state.putPOJO("geometry", row.hasPlace() ? MarkerPoint.of(row.geometry()) : null);
         state.withObjectProperty("properties")
-                .put("name", name(marker.entity()))
-                .put("count", marker.count())
-                .put("alarmed", marker.entity().isAlarmed());
+                .put("name", name(row))
+                .put("shape", row.isShape())
+                .put("alarmed", row.isAlarmed());
         return state;
     }
 

@@ -39,7 +39,12 @@ public final class OverviewApi {
         Overview overview = new Overview(
                 request.query("q").isBlank() ? null : EntitySearch.matcher(EntitiesApi.searchText(request)),
                 new StatusFilter(request.flag("silent"), request.flag("alarmed")),
-                bbox.isEmpty() ? null : Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
+                bbox.isEmpty()
+                        ? null
+                        : new Markers(
+                                Request.parsed("bbox", () -> BoundingBox.parse(bbox)),
+                                request.query("field"),
+                                request.query("cells", Markers.MAX_CELLS, Markers.MAX_CELLS)),
                 request.paging(),
                 request.caller().may(Permission.READ_WORLD));
         Optional<Instant> at = PastStates.timeOf(request);

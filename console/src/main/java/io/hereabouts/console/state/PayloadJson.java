@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
@@ -55,7 +54,8 @@ public final class PayloadJson {
         try {
             return bytes == null
                     ? MissingNode.getInstance()
-                    : TREES.readTree(new ByteBufferBackedInputStream(bytes.duplicate()));
+                    : TREES.readTree(
+                            StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
         } catch (IOException e) {
             return MissingNode.getInstance();
         }

@@ -234,6 +234,11 @@ final class StateRow {
         return hasFix() || (physical != null && physical.hasGeometry());
     }
 
+    /** Returns whether the {@link #geometry} is a line or an area. */
+    boolean isShape() {
+        return !hasFix() && hasPlace() && geometry().getDimension() > 0;
+    }
+
     /** Returns the last fix, or else the geometry in the world model. The geometry is empty if neither exists. */
     Geometry geometry() {
         if (hasFix()) {

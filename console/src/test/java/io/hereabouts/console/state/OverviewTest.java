@@ -2,6 +2,7 @@ package io.hereabouts.console.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.Request;
@@ -9,6 +10,7 @@ import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -22,18 +24,22 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OverviewTest {
 
     private static final BoundingBox EARTH = new BoundingBox(-180, -90, 180, 90);
+    private static final int CELLS = 600;
     private static final StateAlarm ALARM = new StateAlarm("speeding", null, 1L);
 
     private final StateTable table = new StateTable(Long.MAX_VALUE);
@@ -50,14 +56,14 @@ class OverviewTest {
         JsonNode first = overview("", false, EARTH, 2, true);
         assertThat(ids(first.path("list"))).containsExactly("bus/2", "bus/9");
         Paging rest = new Paging(Paging.Cursor.parse(first.path("next").asText()), 4);
-        JsonNode last = new Overview(null, StatusFilter.ANY, EARTH, rest, true)
+        JsonNode last = new Overview(null, StatusFilter.ANY, map(EARTH), rest, true)
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
         assertThat(ids(last.path("list"))).containsExactly("bus/10", "bus/100", "van/1", "air/1");
         assertThat(last.required("next").textValue()).isNull();
     }
 
     @Test
-    void shouldCountEveryVisibleEntityInBoundedMarkersAndKeepTheSilentInSight() throws Exception {
+    void shouldCountEveryVisibleEntityInBoundedCellsAndGiveAlarmsAndTheSilentTheirMarkers() throws Exception {
         Random random = new Random(1);
         int inBox = 0;
         for (int i = 0; i < 10_000; i++) {
@@ -66,35 +72,86 @@ class OverviewTest {
             inBox += lon >= 179.5 ? 1 : 0;
         }
         write("van/silent", fix(179.7, 0.5), List.of("vans"));
+        write("van/alarmed", fix(179.7, 0.5), List.of(), List.of(ALARM));
 
-        JsonNode markers =
-                overview("", false, new BoundingBox(179.5, 0, -179, 1), 0, true).path("markers");
+        JsonNode overview = overview("", false, new BoundingBox(179.5, 0, -179, 1), 0, true);
 
-        assertThat(markers).hasSizeBetween(Markers.MAX_CELLS / 8, Markers.MAX_CELLS);
-        assertThat(markers.valueStream()
-                        .mapToInt(marker -> marker.at("/properties/count").asInt())
-                        .sum())
-                .isEqualTo(inBox + 1);
-        assertThat(ids(markers)).contains("van/silent");
+        JsonNode cells = overview.at("/crowd/cells");
+        assertThat(cells).hasSizeBetween(CELLS / 3, CELLS);
+        assertThat(cells.valueStream().mapToInt(cell -> cell.get(2).asInt()).sum())
+                .isEqualTo(inBox);
+        assertThat(ids(overview.path("markers"))).containsExactly("van/alarmed", "van/silent");
         assertThat(ids(overview("", true, EARTH, 0, true).path("markers"))).containsExactly("van/silent");
     }
 
     @Test
-    void shouldShowAnAlarmOnASharedMarkerAndListOnlyAlarmsOnRequest() throws Exception {
+    void shouldCountTheSilentInTheirCellIfTheyAreTooManyAndListOnlyAlarmsOnRequest() throws Exception {
         for (int i = 0; i <= Markers.MAX; i++) {
-            write("van/" + i, fix(1, 2), i == 5 ? List.of("vans") : List.of());
+            write("van/" + i, fix(1, 2), List.of("vans"));
         }
-        write("van/7", fix(1, 2), List.of(), List.of(ALARM, ALARM));
+        write("bus/7", fix(1, 2), List.of(), List.of(ALARM, ALARM));
 
         JsonNode all = overview("", false, EARTH, 0, true);
-        JsonNode alarmed = new Overview(null, new StatusFilter(false, true), EARTH, Paging.first(9), true)
+        JsonNode alarmed = new Overview(null, new StatusFilter(false, true), map(EARTH), Paging.first(9), true)
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
 
         assertThat(all.path("alarmed").asInt()).isOne();
-        assertThat(all.at("/markers/0/properties/count").asInt()).isEqualTo(Markers.MAX + 1);
-        assertThat(all.at("/markers/0/properties/alarmed").asBoolean()).isTrue();
-        assertThat(ids(alarmed.path("list"))).containsExactly("van/7");
-        assertThat(ids(alarmed.path("markers"))).containsExactly("van/7");
+        assertThat(numbers(all.at("/crowd/cells/0"))).containsExactly(1.0, 2.0, 2_001.0, 0.0, 2_001.0, null);
+        assertThat(ids(all.path("markers"))).containsExactly("bus/7");
+        assertThat(ids(alarmed.path("list"))).containsExactly("bus/7");
+        assertThat(ids(alarmed.path("markers"))).containsExactly("bus/7");
+    }
+
+    @Test
+    void shouldGiveACellTheMedianOfItsEntitiesAndHideForeignEntitiesInIt() throws Exception {
+        for (int i = 0; i <= Markers.MAX; i++) {
+            publish("own/" + i, fix(1, 2), "{\"speed\": " + (i == Markers.MAX ? 999_999 : i) + "}");
+        }
+        Overview request = new Overview(null, StatusFilter.ANY, map(EARTH), Paging.first(0), true);
+        EntityScope own = EntityScope.of(List.of(EntityPattern.parse("own/*")));
+        JsonNode before = request.answer(table.visibleIn(own), WorkBudget.UNLIMITED);
+        for (int i = 0; i < 100; i++) {
+            publish("rival/" + i, new StateFix(1.001, 2.0, 0f, 5L), "{\"speed\": 5000, \"secret\": 1}");
+        }
+
+        assertThat(numbers(before.at("/crowd/cells/0"))).containsExactly(1.0, 2.0, 2_001.0, 0.0, 0.0, 1_000.0);
+        assertThat(request.answer(table.visibleIn(own), WorkBudget.UNLIMITED)).isEqualTo(before);
+        JsonNode all = request.answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
+        assertThat(all.at("/crowd/cells/0/5").asDouble()).isEqualTo(1_050);
+        assertThat(all.path("fields")).map(JsonNode::asText).containsExactly("secret", "speed");
+    }
+
+    @Test
+    void shouldGiveAMarkerItsNewestValueAndOfferOnlyNumbersAndBooleans() throws Exception {
+        publish("van/1", fix(1, 2), "{\"speed\": 1, \"engine\": {\"on\": true}}", "{\"speed\": 2}", "7");
+        publish("van/2", fix(1, 2), "{\"speed\": \"400\", \"at\": [1, 2], \"axles\": [{\"kg\": 9}], \"huge\": 1e999}");
+
+        JsonNode overview = overview("", false, EARTH, 0, true);
+
+        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "null");
+        assertThat(overview.path("fields"))
+                .map(JsonNode::asText)
+                .containsExactly("axles.0.kg", "engine.on", "speed", "value");
+    }
+
+    @Test
+    @Tag("extended")
+    void shouldAnswerWithLessThanHalfAMegabyteForAnyNumberOfEntities() throws Exception {
+        Random random = new Random(1);
+        int entities = Integer.getInteger("entities", 200_000);
+        for (int i = 0; i < entities; i++) {
+            double lon = random.nextDouble();
+            publish("scooter/" + i, fix(lon, random.nextDouble()), "{\"speed\": " + Math.round(100 * lon) + "}");
+        }
+
+        Markers map = new Markers(new BoundingBox(0, 0, 1, 1), "speed", Markers.MAX_CELLS);
+        JsonNode overview = new Overview(null, StatusFilter.ANY, map, Paging.first(100), true)
+                .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
+
+        assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(500_000);
+        assertThat(overview.at("/crowd/cells")).hasSizeGreaterThan(4_000).allSatisfy(cell -> assertThat(
+                        cell.get(5).asDouble())
+                .isCloseTo(100 * cell.get(0).asDouble(), within(2.0)));
     }
 
     @Test
@@ -152,7 +209,7 @@ class OverviewTest {
                         EntityProperties.NONE));
 
         assertThat(ids(overview("", false, new BoundingBox(0, 1, 2, 3), 0, true).path("markers")))
-                .containsExactly("road/1", "van/0");
+                .containsExactly("road/1");
         assertThat(overview("", false, new BoundingBox(10, 1, 12, 3), 0, true).path("markers"))
                 .isEmpty();
     }
@@ -189,12 +246,12 @@ class OverviewTest {
                 EntityId.of("van"),
                 Framing.encode(new EntityState(1L, fix(1, 2), false, speed, List.of(), List.of(), List.of())));
 
-        JsonNode overview = new Overview(null, StatusFilter.ANY, EARTH, Paging.first(200), true)
+        JsonNode overview = new Overview(null, StatusFilter.ANY, map(EARTH), Paging.first(200), true)
                 .answer(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
 
         assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(5 << 20);
         assertThat(overview.path("markers").size()).isEqualTo(101);
-        assertThat(overview.at("/markers/100/properties/payloads/0/topic").asText())
+        assertThat(overview.at("/list/100/properties/payloads/0/topic").asText())
                 .isEqualTo("t");
     }
 
@@ -205,10 +262,10 @@ class OverviewTest {
         }
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(15, "too long");
 
-        assertThatThrownBy(() -> new Overview(text -> false, StatusFilter.ANY, EARTH, Paging.first(1), true)
+        assertThatThrownBy(() -> new Overview(text -> false, StatusFilter.ANY, map(EARTH), Paging.first(1), true)
                         .answer(table.visibleIn(EntityScope.ALL), budget))
                 .hasMessage("too long");
-        assertThat(new Overview(null, StatusFilter.ANY, EARTH, Paging.first(1), true)
+        assertThat(new Overview(null, StatusFilter.ANY, map(EARTH), Paging.first(1), true)
                         .answer(table.visibleIn(EntityScope.ALL), budget)
                         .path("matches")
                         .asInt())
@@ -219,10 +276,31 @@ class OverviewTest {
         return new Overview(
                         each -> each.contains(text),
                         new StatusFilter(onlySilent, false),
-                        viewport,
+                        map(viewport),
                         Paging.first(limit),
                         hasNames)
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
+    }
+
+    private static Markers map(BoundingBox viewport) {
+        return new Markers(viewport, "speed", CELLS);
+    }
+
+    private static List<@Nullable Double> numbers(JsonNode cell) {
+        List<@Nullable Double> numbers = new ArrayList<>();
+        cell.forEach(each -> numbers.add(each.isNull() ? null : each.asDouble()));
+        return numbers;
+    }
+
+    /** Writes an entity with each payload on a topic name of its own, the newest last. */
+    private void publish(String id, StateFix fix, String... texts) throws UndecodableException {
+        List<StatePayload> payloads = IntStream.range(0, texts.length)
+                .mapToObj(i ->
+                        new StatePayload("t" + i, i + 1L, StandardCharsets.UTF_8.encode(texts[i]), 0L, 0L, List.of()))
+                .toList();
+        table.apply(
+                EntityId.of(id),
+                Framing.encode(new EntityState(1L, fix, false, payloads, List.of(), List.of(), List.of())));
     }
 
     private static List<String> ids(JsonNode features) {

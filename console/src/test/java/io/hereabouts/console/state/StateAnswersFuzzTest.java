@@ -141,7 +141,12 @@ class StateAnswersFuzzTest {
                     .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
             answers.add(features);
         }
-        answers.add(new Overview(null, StatusFilter.ANY, new BoundingBox(0, 0, 9, 9), Paging.first(1_000), true)
+        answers.add(new Overview(
+                        null,
+                        StatusFilter.ANY,
+                        new Markers(new BoundingBox(0, 0, 9, 9), "value", 100),
+                        Paging.first(1_000),
+                        true)
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED));
         return answers;
     }

@@ -16,7 +16,6 @@ import io.hereabouts.schemas.expression.StateNumber;
 import io.hereabouts.schemas.state.ObjectValue.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -120,15 +119,15 @@ public final class ValuesInput {
 
     private List<ContentFilter.Input> merged() {
         if (merged == null) {
-            merged = merge(payloads);
+            merged = inputsOf(mergedPayloads(payloads));
         }
         return merged;
     }
 
-    /** Returns an input for each JSON type that occurs, the newest last. */
-    private List<ContentFilter.Input> merge(List<StatePayload> oldestFirst) {
+    /** Returns a payload for each JSON type that occurs, the newest last. The objects are merged into one. */
+    public static List<StatePayload> mergedPayloads(List<StatePayload> oldestFirst) {
         if (oldestFirst.size() < 2) {
-            return inputsOf(oldestFirst);
+            return oldestFirst;
         }
         Map<JsonNodeType, StatePayload> newest = new LinkedHashMap<>();
         List<Field> fields = new ArrayList<>();
@@ -151,7 +150,7 @@ public final class ValuesInput {
         newest.computeIfPresent(
                 JsonNodeType.OBJECT,
                 (type, last) -> Values.whole(last.getTopic(), ObjectValue.encode(newestFields), Measured.of(last)));
-        return inputsOf(newest.values());
+        return List.copyOf(newest.values());
     }
 
     /** Returns the newest of the fields with one name, merged with the older ones as far as all are objects. */
@@ -188,7 +187,7 @@ public final class ValuesInput {
         }
     }
 
-    private List<ContentFilter.Input> inputsOf(Collection<StatePayload> each) {
+    private List<ContentFilter.Input> inputsOf(List<StatePayload> each) {
         return each.stream()
                 .map(one -> inputOf(one.getTopic(), one.getPayload()))
                 .toList();

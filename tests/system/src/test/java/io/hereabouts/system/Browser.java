@@ -252,6 +252,23 @@ public final class Browser implements AutoCloseable {
         });
     }
 
+    /** Waits until the map paints a label that begins with the text. */
+    void seesLabel(String text) {
+        String labelsOfNextFrame =
+                """
+                const [labels, context] = [[], document.querySelector('canvas.things').getContext('2d')];
+                context.fillText = (label) => labels.push(label);
+                const { repaint } = await import(new URL('map/things.js', document.querySelector('[type=module]').src));
+                repaint();
+                await new Promise(requestAnimationFrame);
+                delete context.fillText;
+                return labels.join('\\n');
+                """;
+        eventually(() -> assertThat(
+                        evaluate("(async () => {" + labelsOfNextFrame + "})()").lines())
+                .anyMatch(label -> label.startsWith(text)));
+    }
+
     public String text(String selector) {
         return find(selector).getText();
     }

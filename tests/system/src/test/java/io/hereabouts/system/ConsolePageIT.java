@@ -603,6 +603,99 @@ class ConsolePageIT {
         browser.sees("#legend", "290");
     }
 
+    @Test
+    void shouldGivePointsAndPlacesTheirOwnScalesWithoutOutliersAndKeepARangeInTheUrl() {
+        openAs("admin", "Now");
+        String now = Instant.now().toString();
+        Map.of(1, 10, 2, 20, 3, 58, 4, 999)
+                .forEach((van, load) -> fix(
+                        "van/" + van,
+                        "POINT (-0.02 0.0%d)".formatted(van - 1),
+                        now,
+                        "{\"load\": %d, \"last_reported\": %d}".formatted(load, 1_691_755_200 + van)));
+        publish("sums", "{\"load\": 5000}", "entity", "zone/1");
+        publish("sums", "{\"load\": 2000}", "entity", "road/1");
+        browser.press("#field", "load");
+        browser.sees("#legend .points", "10", "≥ 58");
+        browser.sees("#legend .places", "2,000", "5,000");
+        browser.sees(-0.02, 0.02, HIGHEST);
+        browser.sees(-0.02, -0.005, LOWEST);
+
+        browser.press("#legend", "Points");
+        browser.type("#limits [name=min]", "58", Keys.TAB, "1000", Keys.ENTER);
+        browser.press("#legend", "Places");
+        browser.type("#limits [name=min]", "0", Keys.TAB, "2000", Keys.ENTER);
+        browser.reloadWith("field=load&points=58_1000&places=0_2000");
+        browser.sees("#legend .points", "≤ 58", "1,000");
+        browser.sees(-0.02, 0.02, LOWEST);
+        browser.sees(-0.02, -0.005, HIGHEST);
+        browser.press("#legend", "Points");
+        browser.press("#limits", "Automatic");
+        browser.sees(-0.02, 0.02, HIGHEST);
+        browser.hasUrlWith("field=load&places=0_2000");
+
+        browser.setTimeZone("Europe/Oslo");
+        browser.reloadWith("field=load");
+        browser.press("#field", "last_reported");
+        browser.sees("#legend", "11 Aug 2023, 14:00:01", "11 Aug 2023, 14:00:04");
+        browser.seesLabel("van/2 · 11 Aug 2023, 14:00:02");
+        browser.press("#legend", "Points");
+        browser.press("#limits", "Set");
+        browser.hasUrlWith("points=1691755201_1691755204");
+    }
+
+    @Test
+    void shouldColorACrowdAndKeepItsAlarmsAndTheLabelsOfPlacesInSight(@TempDir Path directory) throws IOException {
+        openAs("admin", "World");
+        importFile(
+                directory.resolve("parks.csv"),
+                2,
+                """
+                id,name,category,wkt
+                park/1,%s,park,"POLYGON ((-0.02 0.01, 0 0.01, 0 0.02, -0.02 0.02, -0.02 0.01))"
+                park/2,East,park,"POLYGON ((0 0.01, 0.02 0.01, 0.02 0.02, 0 0.02, 0 0.01))"
+                """
+                        .formatted(MARKUP));
+        assertThat(
+                        browser.evaluate(
+                                """
+                fetch('api/rules/alarms/full', {method: 'PUT', headers: {'Content-Type': 'application/json'},
+                    body: '{"topic": "fleet/#", "raise": "payload.full"}'}).then(r => r.ok)"""))
+                .isEqualTo("true");
+        StringBuilder scooters = new StringBuilder("id,time,lon,lat,speed\n");
+        for (int i = 0; i < 2_100; i++) {
+            scooters.append("%d,2017-03-21T08:00:00,%s\n".formatted(i, i % 2 == 0 ? "-0.02,-0.02,5" : "0.02,-0.02,25"));
+        }
+        replay(directory, scooters.toString());
+        openAs("admin", "Now");
+        browser.sees("#density", "1,050 entities");
+        browser.sees(-0.02, -0.02, Browser.VEHICLE);
+
+        publish("sums", "{\"speed\": 9000, \"" + MARKUP + "\": 1}", "entity", "park/1");
+        browser.press("#field", "speed");
+        browser.sees("#legend .points", "5", "25");
+        browser.sees(-0.02, -0.02, LOWEST);
+        browser.sees(0.02, -0.02, HIGHEST);
+        browser.seesLabel(MARKUP + " · 9,000");
+        fix("van/1", "POINT (0.02 -0.02)", Instant.now().toString(), "{\"full\": true}");
+        browser.sees(0.02, -0.02, ALARM);
+
+        browser.press("#field", "<img");
+        browser.press("#legend", "Places");
+        browser.sees("#markers", MARKUP, "Places from");
+        browser.click(-0.02, -0.02);
+        browser.hasUrlWith("map=16_");
+
+        openAs("admin", "Live");
+        browser.press("#subscription", "Subscribe");
+        browser.sees("#live-status", "Subscribed");
+        publish("sums", "{\"speed\": 8000}", "entity", "park/1");
+        browser.press("#field", "speed");
+        browser.sees("#legend .places", "8,000");
+        browser.seesLabel(MARKUP + " · 8,000");
+        assertThat(browser.evaluate("document.querySelector('img[src=x]')")).isEqualTo("null");
+    }
+
     private void importFile(Path file, int entities, String content) throws IOException {
         browser.drop(Files.writeString(file, content));
         browser.press("#import", "Import " + entities + " entities");
@@ -905,8 +998,8 @@ class ConsolePageIT {
 
     /** Replays a truck that stays in the zone for 20 minutes. The times are local, as those in the browser are. */
     private void replayADay(Path directory) throws IOException {
-        Path day = Files.writeString(
-                directory.resolve("day.csv"),
+        replay(
+                directory,
                 """
                 id,time,lon,lat,speed
                 9,2017-03-21T08:00:00,0.02,0.008,40
@@ -915,6 +1008,10 @@ class ConsolePageIT {
                 9,2017-03-21T08:25:00,0.005,-0.02,30
                 9,2017-03-21T17:00:00,0.02,-0.02,20
                 """);
+    }
+
+    private void replay(Path directory, String csv) throws IOException {
+        Path day = Files.writeString(directory.resolve("day.csv"), csv);
         Path mapping = Files.writeString(
                 directory.resolve("day.json"),
                 """

@@ -133,7 +133,7 @@ class LimitedLoginIT {
             getState state/van%2Frival%2Fnamed
             getOverview overview
             getOverview overview?limit=1
-            getOverview overview?bbox=13,52,14,53
+            getOverview overview?bbox=13,52,14,53&field=speed
             getOverview overview?q=Load
             getOverview overview?alarmed=true
             listEvents events

@@ -9,7 +9,7 @@ import { formatRange } from '../history/range.js';
 import { measuresOf } from '../history/series.js';
 import { pastShown, rulesSaved } from '../common/signals.js';
 import { replace, watch } from '../common/state.js';
-import { things } from '../map/things.js';
+import { newestFixTime } from '../map/things.js';
 import { now } from '../common/time.js';
 import { trackSlider } from '../history/track.js';
 import { required } from '../common/values.js';
@@ -66,7 +66,7 @@ async function newest(signal) {
     const time =
         latest()?.properties.eventTime ?? (await get('events', { entity: id, limit: 1 }, signal)).events.at(0)?.time;
     if (time) return Date.parse(time);
-    return Math.max(0, ...[...things.now.values()].map((thing) => (thing.isVehicle && thing.time) || 0)) || now();
+    return newestFixTime() || now();
 }
 
 /**

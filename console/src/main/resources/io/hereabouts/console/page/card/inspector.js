@@ -13,7 +13,7 @@ import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/
 import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, pastShown, worldChanged } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
-import { MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
+import { isOnCrowd, MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
 import { required } from '../common/values.js';
 
 /** @import { Entity, GeoJson, NearbyEntity, StateFeature } from '#api' */
@@ -275,8 +275,8 @@ worldChanged.listen(async () => {
 
 mapClicked.listen(({ pixel, at }) => {
     const thing = thingAt(pixel);
-    const isGroup = thing && thing.count > 1 && mapZoom() < 18;
-    if (isGroup) map.getView().animate({ center: thing.to, zoom: mapZoom() + 2, duration: 300 });
+    if (!thing && isOnCrowd(pixel) && mapZoom() < 18)
+        map.getView().animate({ center: ol.proj.fromLonLat(at), zoom: mapZoom() + 2, duration: 300 });
     else load((signal) => inspectAt(signal, pixel, at, thing));
 });
 editStarted.listen(close);

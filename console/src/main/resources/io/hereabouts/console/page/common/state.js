@@ -18,6 +18,8 @@ const DEFAULTS = {
     topic: '#',
     qos: '1',
     field: '',
+    points: '',
+    places: '',
     labels: '1',
     live: '',
 };

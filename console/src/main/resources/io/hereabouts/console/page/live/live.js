@@ -157,7 +157,7 @@ function renderFigures({ received, omitted }) {
 }
 
 /** @param {LiveThing} thing */
-function move({ id, position, fixTime, payloads }) {
+function move({ id, position, fixTime, name, shape, payloads }) {
     record(id, payloads);
     const before = things.live.get(id);
     // After a message without a location, a vehicle keeps its last fix and the age of that fix, instead of moving to
@@ -166,7 +166,7 @@ function move({ id, position, fixTime, payloads }) {
     const time = fixTime
         ? Date.parse(fixTime)
         : Math.max(before?.time ?? 0, ...payloads.map((each) => Date.parse(each.time)));
-    place(things.live, { id, position, time, isVehicle: fixTime != null });
+    place(things.live, { id, position, time, name, isVehicle: fixTime != null, isPlace: shape });
 }
 
 /** @param {Batch} batch */

@@ -15,6 +15,7 @@ const MIN_PIXELS = 12;
 
 /** @type {Map<string, string | null>} */
 let colours = new Map();
+let look = { isCrowded: false, hasLabels: false };
 
 /**
  * The size in map units of each place that was found in the tiles.
@@ -35,12 +36,13 @@ const lineStyles = (color, width) => [
 
 /** @param {string} color */
 const areaStyles = (color) => [
-    new Style({ zIndex: 0, fill: new Fill({ color: faded(color, 0.4) }) }),
+    new Style({ zIndex: 0, fill: new Fill({ color: faded(color, look.isCrowded ? 0.14 : 0.4) }) }),
     new Style({ zIndex: 1, stroke: new Stroke({ color, width: 3 }) }),
 ];
 
 /**
- * Returns an invisible copy of a label. It displaces the label of the base map, which a colored line would half cover.
+ * Returns an invisible copy of a label. It displaces the label of the base map, which a colored line would half cover,
+ * or which the label with an area's value would repeat.
  *
  * @param {import('ol/style/Style.js').default} label
  */
@@ -57,15 +59,17 @@ function invisible(label) {
  */
 function style(feature, resolution) {
     const id = feature.get('id');
+    const names = () => [worldStyle(feature, resolution) ?? []].flat().filter((each) => each.getText());
+    if (feature.get('layer') === 'labels')
+        return look.hasLabels && colours.get(id) ? names().map(invisible) : undefined;
     if (!colours.has(id) || dimension(feature) === 0) return undefined;
     const size = ol.extent.getSize(required(feature.getGeometry()).getExtent());
     sizes.set(id, Math.max(sizes.get(id) ?? 0, ...size));
     const color = colours.get(id);
     if (!color) return undefined;
-    if (dimension(feature) === 2) return cached(`area ${color}`, () => areaStyles(color));
+    if (dimension(feature) === 2) return cached(`area ${color} ${look.isCrowded}`, () => areaStyles(color));
     const width = resolution < 5 ? 7 : resolution < 20 ? 5 : 3;
-    const name = [worldStyle(feature, resolution) ?? []].flat().filter((each) => each.getText());
-    return [...cached(`line ${color} ${width}`, () => lineStyles(color, width)), ...name.map(invisible)];
+    return [...cached(`line ${color} ${width}`, () => lineStyles(color, width)), ...names().map(invisible)];
 }
 
 const layer = new ol.layer.VectorTile({ source: tiles, style, declutter: true, visible: false });
@@ -75,14 +79,17 @@ map.addLayer(layer);
  * Sets the colors of the fixed entities by id. Points are ignored. A place whose color is null looks as on the base map.
  *
  * @param {Map<string, string | null>} next
+ * @param {typeof look} nextLook whether the areas must be pale, because many points are on them, and whether the places
+ *     get labels with their values
  */
-export function colourPlaces(next) {
+export function colourPlaces(next, nextLook) {
     const differs = (/** @type {string} */ id) => next.get(id) !== colours.get(id);
     const hasChanged = [...next.keys()].some((id) => !colours.has(id)) || [...sizes.keys()].some(differs);
     colours = next;
     for (const id of sizes.keys()) if (!next.has(id)) sizes.delete(id);
     layer.setVisible(next.size > 0);
-    if (hasChanged) layer.changed();
+    if (hasChanged || JSON.stringify(look) !== JSON.stringify(nextLook)) layer.changed();
+    look = nextLook;
 }
 
 /**

@@ -2,18 +2,22 @@
 // module paints its own canvas, because a vector layer would index and style thousands of features again for each
 // frame.
 
-import { $, fill, findAll, h } from '../common/dom.js';
+import { $, findAll, h } from '../common/dom.js';
+import { offerFields, showLegends, valueText } from './legend.js';
 import { map } from './map.js';
 import { colourPlaces, hasShape } from './places.js';
 import { aggregateOf, fieldsOf, numbersOf, numbersOfEntity, readingsOf } from '../common/readings.js';
-import { replace, state, update, watch } from '../common/state.js';
+import { parseLimits, rampColour, scaleOf } from '../common/scale.js';
+import { state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
 import { age, CLOCK, now } from '../common/time.js';
-import { number, required } from '../common/values.js';
+import { required } from '../common/values.js';
 
+/** @import { Overview } from '#api' */
 /** @import { Coordinate } from 'ol/coordinate.js' */
 /** @import { Extent } from 'ol/extent.js' */
 /** @import { Pixel } from 'ol/pixel.js' */
+/** @import { Scale } from '../common/scale.js' */
 /** @import { Fix } from '../history/fixes.js' */
 
 /**
@@ -24,7 +28,8 @@ import { number, required } from '../common/values.js';
  * @property {boolean} isVehicle whether the position is a fix
  * @property {boolean} isSilent
  * @property {boolean} [isAlarmed] whether an alarm is raised
- * @property {number} count the number of entities that share the marker
+ * @property {boolean} [isPlace] whether the entity is a line or an area
+ * @property {Map<string, number>} [numbers] the values by field, if they are not those of the entity's readings
  * @property {Coordinate} from where the marker's animation begins
  * @property {Coordinate} to the marker's position
  * @property {number} changed when the animation began, as by `performance.now`
@@ -35,11 +40,32 @@ import { number, required } from '../common/values.js';
 
 /**
  * @typedef {Pick<Thing, 'id' | 'time' | 'isVehicle'>
- *     & Partial<Pick<Thing, 'name' | 'isSilent' | 'isAlarmed' | 'count'>>} Facts
+ *     & Partial<Pick<Thing, 'name' | 'isSilent' | 'isAlarmed' | 'isPlace' | 'numbers'>>} Facts
  */
 
-/** The color scale for coloring markers by a payload field, from the lowest value to the highest. */
-const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
+/**
+ * The entities in one grid cell of a crowd.
+ *
+ * @typedef {object} Dot
+ * @property {Coordinate} to their mean position
+ * @property {number} size the diameter as a part of the cell's width
+ * @property {boolean} isAlarmed
+ * @property {boolean} isSilent
+ * @property {number} [value] their median
+ */
+
+/**
+ * The entities of the Now view that are too many for markers.
+ *
+ * @typedef {object} Crowd
+ * @property {Dot[]} dots
+ * @property {number} cellWidth in map units
+ * @property {string} field the field of the dots' values
+ * @property {boolean} isPlace
+ * @property {boolean} isVehicle
+ * @property {number} time the newest fix
+ * @property {Scale} counts the numbers of entities in the dots; from `max` on, a dot fills its cell
+ */
 
 export const MOVE_MILLIS = 1000;
 
@@ -49,13 +75,19 @@ const MAX_FIELDS = 500;
 const MAX_FIELDS_PER_ENTITY = 100;
 const TRAIL = 8;
 const FONT = '600 11px Inter, system-ui, sans-serif';
-const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
 
-/** The map shows at most one label for this many square pixels. */
+/** The map shows at most one label for this many square pixels, but a small map may show `MIN_LABELS`. */
 const AREA_PER_LABEL = 20_000;
+const MIN_LABELS = 10;
+
+/** On a map narrower than this, a place among colored points shows only its value, to leave them visible. */
+const NARROW = 500;
 
 /** If more than this many markers are in view, they are drawn as small dots without animation. */
-const CROWD = 600;
+const MANY = 600;
+
+/** A dot of a crowd fills its cell only if it has at least this many entities. */
+const MIN_FULL_DOT = 5;
 
 /**
  * If two fixes are more than this far apart in time, the path between them is unknown, so no trail or heading is drawn.
@@ -97,11 +129,13 @@ const fieldsAdded = new Map();
 let frame = { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolution: 1 };
 /** @type {number | undefined} */
 let scheduled;
-/** @type {number[] | null} */
-let range = null;
+/** @type {{points: Scale | null, places: Scale | null}} */
+let scales = { points: null, places: null };
 
-/** Whether the first aggregate that appears may choose the field for coloring. It may not once a field was chosen. */
-let mayChooseField = true;
+/** @type {Crowd | null} */
+let crowd = null;
+/** @type {Overview['aggregatedField']} */
+let aggregatedNow;
 
 /**
  * Returns whether only vehicles are drawn, without labels and value colors. That is so in the World view, whose tiles
@@ -112,7 +146,7 @@ const isPlain = () => state.view === 'world';
 /**
  * The marker that replaces a vehicle's own while the slider of its track is in use.
  *
- * @type {Thing & {numbers: Map<string, number>} | null}
+ * @type {Thing | null}
  */
 let past = null;
 
@@ -120,6 +154,15 @@ const shown = () =>
     [...thingsInView().values()]
         .filter(({ id, isVehicle }) => id !== past?.id && (isVehicle || !isPlain()))
         .concat(past ?? []);
+
+const shownCrowd = () => (thingsInView() === things.now && (crowd?.isVehicle || !isPlain()) ? crowd : null);
+
+/** Returns whether the Now view has any entity in view. */
+export const hasThingsNow = () => things.now.size > 0 || crowd != null;
+
+/** Returns the time of the newest fix that the Now view has in view, or 0. */
+export const newestFixTime = () =>
+    Math.max(crowd?.time || 0, ...[...things.now.values()].map((thing) => (thing.isVehicle && thing.time) || 0));
 
 /**
  * Shows a vehicle at a recorded fix instead of its latest position. With null, it shows the latest position again.
@@ -132,7 +175,7 @@ export function showPast(vehicle) {
         const { id, fix, before = fix } = vehicle;
         const [from, to] = [before, fix].map(({ position }) => ol.proj.fromLonLat(position));
         const [east, north] = [to[0] - from[0], to[1] - from[1]];
-        const marker = { id, name: thingsInView().get(id)?.name, isVehicle: true, isSilent: false, count: 1 };
+        const marker = { id, name: thingsInView().get(id)?.name, isVehicle: true, isSilent: false };
         const motion = { from, to, changed: -Infinity, trail: [], heading: headingOf(east, north) };
         past = { ...marker, ...motion, time: fix.time, numbers: numbersOf(fieldsOf(fix.message)) };
     }
@@ -179,7 +222,7 @@ const between = ({ from, to }, part) => from.map((start, axis) => start + (to[ax
  * @param {Map<string, Thing>} all
  * @param {Facts & {position: number[]}} facts
  */
-export function place(all, { id, position, time, isVehicle, name, isSilent = false, isAlarmed, count = 1 }) {
+export function place(all, { id, position, time, isVehicle, name, isSilent = false, isAlarmed, isPlace, numbers }) {
     const before = all.get(id);
     const to = ol.proj.fromLonLat(position);
     const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [0, 0];
@@ -196,7 +239,8 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         name,
         isSilent,
         isAlarmed,
-        count,
+        isPlace,
+        numbers,
     };
     if (before && (east || north || !Object.is(time, before.time))) {
         const isJump = Math.abs(time - before.time) > MAX_GAP_MILLIS;
@@ -216,8 +260,55 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     }
 }
 
-/** Returns the first field of an aggregate on the map, or undefined if no aggregate has members that report. */
-const aggregatedField = () =>
+/**
+ * Replaces the markers and the crowd of the Now view.
+ *
+ * @param {Overview} overview
+ * @param {string} field the field that was requested
+ */
+export function showOverview({ markers, crowd: summary, fields: names = [], aggregatedField }, field) {
+    const ids = new Set(markers.map(({ id }) => id));
+    [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
+    for (const { id, geometry, properties } of markers) {
+        if (geometry?.type !== 'Point') continue;
+        const { name, eventTime, fixTime, silent, value, alarmed: isAlarmed, shape: isPlace } = properties;
+        const status = { isVehicle: fixTime != null, isSilent: silent.length > 0, isAlarmed, isPlace };
+        const [position, time] = [geometry.coordinates, Date.parse(eventTime ?? '')];
+        place(things.now, { id, position, time, name, ...status, numbers: numbersOf([[field, value]]) });
+    }
+    crowd = summary ? crowdOf(summary, field) : null;
+    aggregatedNow = aggregatedField;
+    names.forEach((name) => fields.size < MAX_FIELDS && fields.add(name));
+}
+
+/**
+ * @param {NonNullable<Overview['crowd']>} summary
+ * @param {string} field
+ * @returns {Crowd}
+ */
+function crowdOf({ cells, cellWidth, shape, fixTime }, field) {
+    const rows = /** @type {number[][]} */ (cells);
+    const numbers = rows.map(([, , count]) => count);
+    const counts = required(scaleOf(numbers, [1, Math.max(MIN_FULL_DOT, required(scaleOf(numbers)).max)]));
+    return {
+        dots: rows.map(([lon, lat, count, alarmed, silent, value]) => ({
+            to: ol.proj.fromLonLat([lon, lat]),
+            size: Math.sqrt(Math.min(1, count / counts.max)),
+            isAlarmed: alarmed > 0,
+            isSilent: silent > 0,
+            value: value ?? undefined,
+        })),
+        cellWidth: ol.proj.fromLonLat([cellWidth, 0])[0],
+        field,
+        isPlace: shape,
+        isVehicle: fixTime != null,
+        time: Date.parse(fixTime ?? ''),
+        counts,
+    };
+}
+
+/** Returns the first field of an aggregate among the readings, or undefined if no aggregate has members that report. */
+const aggregatedLive = () =>
     shown()
         .flatMap(({ id }) => [...readingsOf(id)])
         .filter(([topic, reading]) => aggregateOf(topic) && reading.fields.get('reporting')?.value)
@@ -231,30 +322,30 @@ const aggregatedField = () =>
  */
 const isShapeOnly = ({ id, isAlarmed, isSilent }) => hasShape(id) && !isAlarmed && !isSilent;
 
-/** Updates the legend and the list of fields for coloring, and schedules a repaint of the markers. */
+/** Updates the legends and the list of fields for coloring, and schedules a repaint of the markers. */
 export function repaint() {
-    mayChooseField &&= !state.field;
-    const field = mayChooseField && aggregatedField();
-    if (field) return replace({ field });
-    const names = [...new Set(['', state.field, ...fields])].sort();
-    if (String(names) !== String([...$('field').options].map(({ value }) => value)))
-        fill(
-            $('field'),
-            names.map((value) => h('option', { value }, value || 'nothing')),
-        );
-    if ($('field').value !== state.field) $('field').value = state.field;
+    offerFields(fields, () => (thingsInView() === things.now ? aggregatedNow : aggregatedLive()));
     const all = shown();
-    all.forEach(
-        (thing) =>
-            (thing.value = thing.count > 1 || !state.field ? undefined : numbersOfEntity(thing.id).get(state.field)),
-    );
-    if (past) past.value = past.numbers.get(state.field);
-    const values = all.flatMap(({ value }) => value ?? []);
-    range = values.length && !isPlain() ? [Math.min(...values), Math.max(...values)] : null;
-    $('legend').hidden = !range;
-    range?.forEach((value, end) => fill($('legend').children[2 * end], number(value)));
-    const fixed = all.filter(({ isVehicle, count }) => !isVehicle && count === 1);
-    colourPlaces(new Map(fixed.map((thing) => [thing.id, range && thing.value == null ? null : colourOf(thing)])));
+    for (const thing of all)
+        thing.value = state.field ? (thing.numbers ?? numbersOfEntity(thing.id)).get(state.field) : undefined;
+    const many = shownCrowd();
+    /** @param {boolean} ofPlaces */
+    const scale = (ofPlaces) => {
+        const dots = many?.field === state.field && many.isPlace === ofPlaces ? many.dots : [];
+        const coloured = isPlain() ? [] : [...all.filter(({ isPlace = false }) => isPlace === ofPlaces), ...dots];
+        const limits = parseLimits(ofPlaces ? state.places : state.points);
+        return scaleOf(
+            coloured.flatMap(({ value }) => value ?? []),
+            limits,
+        );
+    };
+    scales = { points: scale(false), places: scale(true) };
+    showLegends(scales, many?.counts);
+    const places = all.filter(({ isPlace }) => isPlace);
+    colourPlaces(new Map(places.map((each) => [each.id, hasScale() && each.value == null ? null : colourOf(each)])), {
+        isCrowded: many != null || all.length - places.length > MANY,
+        hasLabels: state.labels !== '' && hasScale(),
+    });
     schedule();
 }
 
@@ -268,11 +359,25 @@ export function thingAt([x, y]) {
     let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
     for (const thing of shown().filter((each) => !isShapeOnly(each))) {
         const [left, top] = toPixel(between(thing, progress(thing)));
-        const distance = Math.hypot(left - x, top - y) - (thing.count > 1 ? 8 : thing.isVehicle ? 2 : 0);
+        const distance = Math.hypot(left - x, top - y) - (thing.isVehicle ? 2 : 0);
         if (distance <= least) [nearest, least] = [thing, distance];
     }
     return nearest;
 }
+
+/**
+ * Returns whether a pixel is on a dot of the crowd.
+ *
+ * @param {Pixel} pixel
+ */
+export const isOnCrowd = ([x, y]) =>
+    shownCrowd()?.dots.some((dot) => {
+        const [left, top] = toPixel(dot.to);
+        return Math.hypot(left - x, top - y) <= dotRadius(dot) + 2;
+    });
+
+/** @param {Dot} dot */
+const dotRadius = ({ size }) => Math.max(1.5, size * Math.min(12, required(crowd).cellWidth / frame.resolution / 2));
 
 function schedule() {
     scheduled ??= requestAnimationFrame(() => {
@@ -281,12 +386,13 @@ function schedule() {
     });
 }
 
-/** @param {Thing} thing */
-function colourOf({ value, isVehicle }) {
-    if (!range) return colour(isVehicle ? 'vehicle' : 'accent');
-    if (value == null) return colour('muted');
-    const [min, max] = range;
-    return RAMP[Math.round(((value - min) / (max - min || 1)) * (RAMP.length - 1))] ?? colour('muted');
+const hasScale = () => scales.points != null || scales.places != null;
+
+/** @param {Pick<Thing, 'value' | 'isVehicle' | 'isPlace'>} thing */
+function colourOf({ value, isVehicle, isPlace }) {
+    if (!hasScale()) return colour(isVehicle ? 'vehicle' : 'accent');
+    const scale = isPlace ? scales.places : scales.points;
+    return scale && value != null ? rampColour(scale, value) : colour('muted');
 }
 
 /**
@@ -304,18 +410,19 @@ function paint() {
     const visible = shown()
         .filter((thing) => toPixel(thing.to).every((at, axis) => at > -50 && at < size[axis] + 50))
         .sort((a, b) => rank(a) - rank(b));
-    const isCrowded = visible.length > CROWD;
+    const many = shownCrowd();
+    if (many) paintCrowd(many);
+    const isCrowded = visible.length > MANY;
     // Markers shrink as they get denser on the map.
     const scale = Math.min(1, Math.max(0.55, Math.sqrt((size[0] * size[1]) / visible.length) / 75));
     const markers = visible.map((thing) => {
         const part = isCrowded || calm.matches ? 1 : progress(thing);
         const [x, y] = toPixel(between(thing, part));
         if (part < 1) schedule();
-        if (thing.count > 1) paintGroup(thing, x, y);
-        else if (!isShapeOnly(thing)) paintMarker(thing, x, y, part, isCrowded, scale);
+        if (!isShapeOnly(thing)) paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
-    if (state.labels && !isPlain()) paintLabels(markers, isCrowded);
+    if (state.labels && !isPlain()) paintLabels(markers, isCrowded || many != null);
 }
 
 /**
@@ -340,50 +447,43 @@ function paintMarker(thing, x, y, part, isCrowded, scale) {
         disc(x, y, isCrowded ? 3.5 : 5.5, 1);
         Object.assign(context, { strokeStyle: colour('bad'), lineWidth: isCrowded ? 2 : 3 }).stroke();
     } else if (isCrowded) {
-        disc(x, y, 2.5, 1);
+        disc(x, y, 3, 1);
     } else {
         if (heading != null) arrow(x, y, heading, scale);
-        else disc(x, y, (isVehicle ? 6.5 : 4.5) * scale, 1);
+        else disc(x, y, (isVehicle || thing.value != null ? 6.5 : 4.5) * scale, 1);
         Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5 * scale, lineJoin: 'round' }).stroke();
     }
 }
 
 /**
- * Paints a marker that several entities share. It shows their number, and has a red triangle if one of them has an
- * alarm. Otherwise it has a red ring if one of them is silent.
+ * Paints a dot for each cell of a crowd, whose area shows the number of entities and whose color shows their median. If
+ * alarms or silent entities are too many for markers, their cells get a red triangle or a red ring.
  *
- * @param {Thing} group
- * @param {number} x
- * @param {number} y
+ * @param {Crowd} crowd
  */
-function paintGroup(group, x, y) {
-    const radius = groupRadius(group.count);
-    context.fillStyle = colourOf(group);
-    disc(x, y, radius, 0.85);
-    Object.assign(context, { strokeStyle: colour(group.isSilent ? 'bad' : 'surface'), lineWidth: 2 }).stroke();
-    if (group.isAlarmed) alarmSign(x + 0.8 * radius, y - 0.8 * radius, 7);
-    if (radius < 10) return;
-    const text = COMPACT.format(group.count);
-    Object.assign(context, { globalAlpha: 1, fillStyle: colour('surface'), font: FONT, textBaseline: 'middle' });
-    context.fillText(text, x - context.measureText(text).width / 2, y + 0.5);
+function paintCrowd({ dots, field, isVehicle, isPlace }) {
+    for (const dot of dots) {
+        const [x, y] = toPixel(dot.to);
+        const radius = dotRadius(dot);
+        context.fillStyle = colourOf({ value: field === state.field ? dot.value : undefined, isVehicle, isPlace });
+        if (dot.isAlarmed) {
+            alarmSign(x, y, Math.max(5, radius));
+            continue;
+        }
+        disc(x, y, radius, 1);
+        if (dot.isSilent) Object.assign(context, { strokeStyle: colour('bad'), lineWidth: 1.5 }).stroke();
+    }
 }
 
-/**
- * Returns the radius of a shared marker in pixels. It is capped so that the server's maximum of 600 such markers
- * overlap little, even on a small screen.
- *
- * @param {number} count
- */
-const groupRadius = (count) =>
-    Math.min(9 + 3 * Math.log10(count), Math.sqrt((frame.size[0] * frame.size[1]) / 600) / 2);
-
 /** @param {Thing} thing */
-function labelOf({ id, name, time, value, isAlarmed, isSilent }) {
+function labelOf(thing) {
+    const { id, name, time, value, isAlarmed, isSilent } = thing;
+    if (value != null && frame.size[0] < NARROW && scales.points && isShapeOnly(thing)) return valueText(value);
     const title = name ?? id;
     const when = id === past?.id ? CLOCK.format(time) : now() - time > OLD_MILLIS && age(time);
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
-        value != null && number(value),
+        value != null && valueText(value),
         isAlarmed && 'alarm',
         isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : when,
     ]
@@ -393,47 +493,64 @@ function labelOf({ id, name, time, value, isAlarmed, isSilent }) {
 
 /** Returns the pixel boxes of the buttons and the legend on top of the map, which labels must avoid. */
 const controlBoxes = () =>
-    findAll($('viewport'), '#markers, .ol-control, .ol-scale-line').map(
+    findAll($('viewport'), '#viewport > .card, .ol-control, .ol-scale-line').map(
         ({ offsetLeft: x, offsetTop: y, offsetWidth, offsetHeight }) => [x, y, x + offsetWidth, y + offsetHeight],
     );
 
 /**
  * Paints the markers' labels, omitting those that would cover another label or a marker. Fixed sensors get labels only
- * if the map is zoomed in or has few markers.
+ * if the map is zoomed in or has few markers. The label of a place with a value may cover ordinary markers, because the
+ * place would otherwise lose it among many points.
  *
  * @param {{thing: Thing, x: number, y: number}[]} markers
  * @param {boolean} isCrowded
  */
 function paintLabels(markers, isCrowded) {
     const least = isCrowded ? 4 : frame.resolution < 2.5 || markers.length <= 30 ? 0 : 1;
+    /** @param {Thing} thing */
+    const isValuedPlace = ({ id, value }) => value != null && hasShape(id);
+    // Places come before alarms, whose triangles are visible without a label.
+    /** @param {Thing} thing */
+    const priority = (thing) => (thing.id === state.entity ? 10 : rank(thing) + (isValuedPlace(thing) ? 3 : 0));
     const wanted = markers
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
-        .filter(({ thing }) => thing.count === 1 && rank(thing) >= least)
-        .filter(({ thing }) => thing.value != null || !isShapeOnly(thing))
-        .sort((a, b) => rank(b.thing) - rank(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
-    const marked = wanted.filter(({ thing }) => !isShapeOnly(thing));
-    const taken = [...controlBoxes(), ...marked.map(({ x, y }) => [x - 5, y - 5, x + 5, y + 5])];
-    const limit = taken.length + (frame.size[0] * frame.size[1]) / AREA_PER_LABEL;
+        .filter(({ thing }) => priority(thing) >= least && (thing.value != null || !isShapeOnly(thing)))
+        .sort((a, b) => priority(b.thing) - priority(a.thing) || (a.thing.id < b.thing.id ? -1 : 1));
+    /**
+     * @param {typeof markers} some
+     * @param {number} radius
+     */
+    const boxesOf = (some, radius) =>
+        some.filter(({ thing }) => !isShapeOnly(thing)).map(({ x, y }) => ol.extent.buffer([x, y, x, y], radius));
+    const urgent = markers.filter(({ thing }) => rank(thing) >= 2);
+    const taken = [...controlBoxes(), ...boxesOf(urgent, 7)];
+    const ordinary = boxesOf(wanted, 5);
+    const limit = taken.length + Math.max(MIN_LABELS, (frame.size[0] * frame.size[1]) / AREA_PER_LABEL);
     Object.assign(context, { font: FONT, textBaseline: 'middle' });
     for (const { thing, x, y } of wanted) {
         const text = labelOf(thing);
         const width = context.measureText(text).width + 10;
-        const lefts = isShapeOnly(thing) ? [x - width / 2] : [x + 13, x - 13 - width];
-        const boxes = lefts.map((left) => [left, y - 9, left + width, y + 9]);
+        const centred = Math.max(0, Math.min(frame.size[0] - width, x - width / 2));
+        const corners = isShapeOnly(thing)
+            ? [0, -20, 20, -40, 40].map((shift) => [centred, y + shift - 9])
+            : [x + 13, x - 13 - width].map((left) => [left, y - 9]);
+        const boxes = corners.map(([left, top]) => [left, top, left + width, top + 18]);
+        const obstacles = isValuedPlace(thing) ? [taken] : [taken, ordinary];
         /** @param {Extent} box */
         const isFree = (box) =>
-            box[0] >= 0 && box[2] <= frame.size[0] && !taken.some((other) => ol.extent.intersects(box, other));
+            ol.extent.containsExtent([0, 0, ...frame.size], box) &&
+            !obstacles.some((others) => others.some((other) => ol.extent.intersects(box, other)));
         const box = boxes.find(isFree) ?? (thing.id === state.entity && boxes[0]);
         if (!box) continue;
-        const [left] = box;
+        const [left, top] = box;
         Object.assign(context, { globalAlpha: 0.92, fillStyle: colour('surface') }).beginPath();
-        context.roundRect(left, y - 9, width, 18, 5);
+        context.roundRect(left, top, width, 18, 5);
         context.fill();
         Object.assign(context, {
             globalAlpha: 1,
             fillStyle: colour(thing.isAlarmed || thing.isSilent ? 'bad' : 'text'),
         });
-        context.fillText(text, left + 5, y + 0.5);
+        context.fillText(text, left + 5, top + 9.5);
         if (taken.push(box) >= limit) return;
     }
 }
@@ -504,13 +621,8 @@ function disc(x, y, radius, alpha) {
     context.fill();
 }
 
-$('field').onchange = () => {
-    mayChooseField = false;
-    update({ field: $('field').value });
-};
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
-required($('legend').querySelector('i')).style.background = `linear-gradient(to right, ${RAMP})`;
-watch(['view', 'field', 'labels', 'entity'], () => {
+watch(['view', 'field', 'points', 'places', 'labels', 'entity'], () => {
     $('labels').checked = state.labels !== '';
     repaint();
 });

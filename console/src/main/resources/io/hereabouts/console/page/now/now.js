@@ -1,5 +1,5 @@
 // The Now view: the latest state of entities as a list and on the map, and the tracker's recent events. The server
-// searches the state and groups the markers, so the page does the same work for a million entities as for two thousand.
+// searches the state and summarizes crowds, so the page does the same work for a million entities as for two thousand.
 
 import { get, latest, poll, session, settled } from '../common/api.js';
 import { $, fill, findAll, h, patch } from '../common/dom.js';
@@ -10,7 +10,7 @@ import { bboxParameter, fieldSummary, warningOf } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
 import { record, stateValues } from '../common/readings.js';
 import { state, watch } from '../common/state.js';
-import { MOVE_MILLIS, place, repaint, things, thingsInView } from '../map/things.js';
+import { MOVE_MILLIS, repaint, showOverview, things, thingsInView } from '../map/things.js';
 import { age, clock } from '../common/time.js';
 import { count, number } from '../common/values.js';
 
@@ -21,6 +21,10 @@ const MAX_LISTED = 1000;
 
 /** The timeout of a refresh. Without it, a request could hang forever, for example when a phone changes networks. */
 const TIMEOUT_MILLIS = 20_000;
+
+/** The smallest area of a grid cell of the crowd, in square pixels. */
+const AREA_PER_CELL = 70;
+const MAX_CELLS = 10_000;
 
 let limit = PAGE;
 
@@ -111,19 +115,6 @@ function renderList({ entities, silent, alarmed, matches, list }) {
     );
 }
 
-/** @param {StateFeature[]} markers */
-function renderMarkers(markers) {
-    const ids = new Set(markers.map(({ id }) => id));
-    [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
-    for (const { id, geometry, properties } of markers) {
-        if (geometry?.type !== 'Point') continue;
-        const { name, count, fixTime, silent, alarmed: isAlarmed } = properties;
-        const [isVehicle, isSilent] = [fixTime != null, silent.length > 0];
-        const time = timeOf(properties);
-        place(things.now, { id, position: geometry.coordinates, time, name, count, isVehicle, isSilent, isAlarmed });
-    }
-}
-
 /**
  * Returns a truthy value while the pointer or the keyboard focus is on a row of the event list. Hovering is ignored on
  * a touch screen, where `:hover` persists after a tap.
@@ -157,10 +148,11 @@ async function load(signal) {
         if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
     }
-    overview = await get('overview', { ...query, bbox: viewport() }, signal);
-    for (const { id, properties } of [...overview.markers, ...overview.list])
-        record(id, properties.payloads ?? [], properties.lastHeard);
-    renderMarkers(overview.markers);
+    const { field } = state;
+    const cells = Math.min(MAX_CELLS, Math.round(((mapSize()[0] + 80) * (mapSize()[1] + 80)) / AREA_PER_CELL));
+    overview = await get('overview', { ...query, bbox: viewport(), field, cells }, signal);
+    for (const { id, properties } of overview.list) record(id, properties.payloads ?? [], properties.lastHeard);
+    showOverview(overview, field);
     return overview;
 }
 
@@ -219,5 +211,5 @@ if (session.permissions.readState) {
     for (const type of ['pointerdown', 'wheel', 'keydown'])
         $('map').addEventListener(type, () => (mayFit = false), { passive: true });
     watch(['entity'], () => (mayFit &&= !state.entity));
-    watch(['view', 'entity'], refresh);
+    watch(['view', 'entity', 'field'], refresh);
 }

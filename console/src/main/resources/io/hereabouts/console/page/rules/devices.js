@@ -10,7 +10,7 @@ import { FORMS } from './ruleforms.js';
 import { findRule } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
-import { things } from '../map/things.js';
+import { hasThingsNow } from '../map/things.js';
 import { age } from '../common/time.js';
 import { reading } from './trial.js';
 import { count, messageOf, number } from '../common/values.js';
@@ -178,7 +178,7 @@ function render() {
 }
 
 async function load() {
-    const isDue = things.now.size === 0 || performance.now() - askedAt > RARELY_MILLIS;
+    const isDue = !hasThingsNow() || performance.now() - askedAt > RARELY_MILLIS;
     if (state.view !== 'rules' && !(state.view === 'now' && isDue)) return;
     askedAt = performance.now();
     try {
