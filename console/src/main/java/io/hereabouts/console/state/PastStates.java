@@ -8,7 +8,6 @@ import com.github.benmanes.caffeine.cache.Scheduler;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
-import io.hereabouts.cli.common.Plural;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
@@ -131,7 +130,7 @@ public final class PastStates {
         }
         if (loaded.coverage.incomplete() > 0) {
             warnings.add(
-                    "older values or alarms of " + Plural.entities(loaded.coverage.incomplete()) + " may be missing,"
+                    "older values or alarms may be missing for " + loaded.coverage.incomplete() + " of the entities,"
                             + " because they have too many topic names, fields or alarms, or because version 4.0.0 recorded them");
         }
         ObjectNode members = JsonNodeFactory.instance
