@@ -198,6 +198,11 @@ public final class Browser implements AutoCloseable {
         new Actions(driver).sendKeys(keys).perform();
     }
 
+    /** Sends keys to the time slider of the map. */
+    public void slide(CharSequence... keys) {
+        find("#timeline [type=range]").sendKeys(keys);
+    }
+
     void point(double lon, double lat) {
         Point at = pixel(lon, lat);
         // The mouse moves twice because OpenLayers ignores the first move after a click.

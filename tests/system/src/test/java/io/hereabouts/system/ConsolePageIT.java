@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -994,6 +995,116 @@ class ConsolePageIT {
         browser.sees("#inspector .visits", "No visits");
         // If the truck's state is already gone, its card looks for the truck in the world model.
         assertThat(browser.errors()).allMatch(error -> error.contains("api/entities/truck") && error.contains("404"));
+    }
+
+    @Test
+    void shouldShowAReplayedDayAtTheTimeOfTheSlider(@TempDir Path directory) throws Exception {
+        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
+                .expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
+        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+                .anyMatch(gauge -> gauge.value() > 0));
+        replayADay(directory);
+        openAs("admin", "Now");
+        browser.sees("#timeline", "The present", "20 Mar 2017, 17:00:00", "21 Mar 17:00");
+        browser.sees("#now-events", "exit");
+
+        browser.slide(Keys.HOME);
+        browser.press("#past-notice", "Record trips/#");
+        browser.press(FORM, "Save");
+        browser.press("#past-notice", "Go to the newest message");
+        browser.sees("#now-list", "speed 20");
+
+        browser.slide(Keys.ARROW_LEFT.toString().repeat(35));
+        browser.sees("#timeline .caption", "The past: 21 Mar 2017, 08:15:00");
+        browser.sees("#now-count", "1 entity at 08:15:00");
+        browser.sees(0.005, 0, Browser.VEHICLE);
+        browser.sees("#now-events", "enter");
+        assertThat(browser.text("#now-events")).doesNotContain("exit");
+
+        browser.press("#timeline", "1 hour");
+        browser.slide(Keys.ARROW_LEFT);
+        browser.reloadWith("14%3A00Z&span=1h");
+        browser.press("#now-list", "truck/9");
+        browser.sees("#inspector", "At 21 Mar 2017, 08:14:00", "08:05:00, 9 min ago");
+
+        browser.follow(url + "#view=world&map=14_0_0&at=2017-03-21T08:14");
+        browser.sees(0.02, -0.02, Browser.VEHICLE);
+        browser.follow(url + "#map=14_0_0&at=2017-03-21T08:14");
+        browser.sees(0.005, 0.008, Browser.VEHICLE);
+        browser.press("#timeline", "Back to now");
+        browser.sees("#timeline .caption", "The present");
+        browser.sees(0.02, -0.02, Browser.VEHICLE);
+    }
+
+    @Test
+    void shouldNeverMixThePresentAndThePastWhileAnswersAreLateOrFail() throws Exception {
+        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
+                .expect(200, "PUT", "rules/history/all", "{}");
+        Instant start = Instant.now().minusSeconds(120).truncatedTo(ChronoUnit.SECONDS);
+        String van = "van/" + MARKUP;
+        fix(van, "POINT (0.005 0.02)", start.toString(), "{\"speed\": 10}");
+        fix(van, "POINT (-0.005 0.02)", start.plusSeconds(60).toString(), "{\"speed\": 50, \"door\": \"open\"}");
+        openAs("admin", "Now");
+        // The range keeps the track of the van off the map.
+        String past = url + "#map=14_0_0&span=5m&range=2017/2018&entity=" + URLEncoder.encode(van, UTF_8) + "&at=";
+        browser.follow(past);
+        browser.sees("#inspector .reading", "door");
+
+        holdRequestsForThePast();
+        browser.follow(past + start.plusSeconds(7));
+        browser.sees("#timeline .caption", "The past", "Loading");
+        browser.sees(-0.005, 0.02, BACKGROUND);
+        assertThat(browser.text("#now") + browser.text("#inspector .activity")).doesNotContain("door");
+        browser.press("#timeline", "Back to now");
+        browser.sees("#now-list", "door open");
+        browser.evaluate("release()");
+        browser.sees("#inspector .reading", "door");
+        browser.sees("#timeline .caption", "The present");
+
+        browser.follow(past + start.plusSeconds(62));
+        browser.sees("#inspector .activity", "Ages count from then", "door", "2 s ago");
+        browser.follow(past + start.plusSeconds(7));
+        browser.sees("#now-list", van, "speed 10", "7 s");
+        browser.sees("#inspector .reading", "speed", "7 s ago");
+        assertThat(browser.text("#inspector .reading")).doesNotContain("door");
+
+        String caption = browser.text("#timeline .caption b");
+        holdRequestsForThePast();
+        browser.slide(Keys.SPACE, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
+        browser.hasUrlWith(URLEncoder.encode(start.plusSeconds(22).toString(), UTF_8));
+        assertThat(browser.evaluate("held.filter(path => path.includes('overview')).length"))
+                .isEqualTo("1");
+        assertThat(browser.text("#timeline .caption b")).isEqualTo(caption);
+        browser.evaluate("(window.fetch = () => Promise.reject(), fail())");
+        browser.sees("#past-notice", "Cannot show this time");
+        browser.sees(0.005, 0.02, BACKGROUND);
+        browser.sees("#timeline [aria-label=Play]");
+
+        browser.reloadWith("span=5m");
+        browser.press("#field", "speed");
+        browser.sees("#legend", "10");
+        browser.follow(past + start.plusSeconds(55) + "&field=speed");
+        browser.slide(Keys.SPACE);
+        browser.sees("#now-list", "speed 50");
+        browser.sees("#legend", "10", "50");
+        browser.follow(past + Instant.now().minusSeconds(8));
+        browser.sees("#timeline .caption", "The present");
+    }
+
+    /** Delays the page's requests for a past time, until it calls {@code release} or {@code fail}. */
+    private void holdRequestsForThePast() {
+        browser.evaluate(
+                """
+                (() => {
+                    const send = fetch;
+                    const gate = new Promise((release, fail) => Object.assign(window, {release, fail, held: []}));
+                    window.fetch = (path, options) => {
+                        if (!/[?&]at=/.test(path)) return send(path, options);
+                        held.push(path);
+                        const aborted = new Promise((resolve) => options.signal?.addEventListener('abort', resolve));
+                        return Promise.race([gate, aborted]).then(() => send(path, options));
+                    };
+                })()""");
     }
 
     /** Replays a truck that stays in the zone for 20 minutes. The times are local, as those in the browser are. */

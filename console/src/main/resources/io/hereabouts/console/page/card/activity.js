@@ -4,11 +4,11 @@
 import { loadMembers, memberList } from './aggregates.js';
 import { entityPath, get, session, settled } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
-import { eventRow } from '../common/events.js';
+import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
 import { aggregateOf, flatten, readingsOf, record, removeReadings } from '../common/readings.js';
 import { state } from '../common/state.js';
 import { things, thingsInView } from '../map/things.js';
-import { age, clock, clockOfField, moment } from '../common/time.js';
+import { age, atParameter, clock, clockOfField, moment, shownTime, zonedClock } from '../common/time.js';
 import { messageOf, number } from '../common/values.js';
 
 /** @import { Entity, StateFeature, TrackerEvent } from '#api' */
@@ -18,16 +18,19 @@ import { messageOf, number } from '../common/values.js';
 const MAX_INSIDE = 50;
 const MAX_EVENTS = 5;
 const NAMES_PER_REFRESH = 20;
+const NOT_RECORDED = 'No message of this entity was recorded in the 24 hours before.';
 
 /**
- * Fetches the latest state of an entity, or returns null if there is none. It uses a prefix search, because a request
- * by id could return 404, which browsers log as an error.
+ * Fetches the state of an entity at the shown time, or returns null if there is none. It uses a prefix search, because
+ * a request by id could return 404, which browsers log as an error.
  *
  * @param {string} id
  */
 export async function stateOf(id) {
     if (!session.permissions.readState) return null;
-    const [first] = (await get('state', { prefix: id, limit: 1 })).features;
+    const time = shownTime;
+    const [first] = (await get('state', { prefix: id, limit: 1, ...atParameter(time) })).features;
+    if (time !== shownTime) return null;
     if (first?.id !== id) {
         // The card of a forgotten entity must not show its old values.
         if (!things.live.has(id) && !state.live) removeReadings(id);
@@ -48,12 +51,15 @@ const hasOnlyAggregates = ({ properties: { payloads } }) =>
 /**
  * Fetches the entities inside a site: those that the tracker has seen enter, and those whose position is in the site's
  * area. Both queries are needed, because the tracker only follows sites in a geofence collection, and only vehicles
- * that have published since the site was created.
+ * that have published since the site was created. The state at a past time has only the positions.
  *
  * @param {Entity} site
  */
 async function occupantsOf({ id, geometry }) {
-    const queries = [{ inside: id }, ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})` }] : [])];
+    const queries = [
+        ...(shownTime == null ? [{ inside: id }] : []),
+        ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})`, ...atParameter(shownTime) }] : []),
+    ];
     const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE })));
     const found = answers.flatMap(({ features }) => features).filter((each) => !hasOnlyAggregates(each));
     const byId = new Map(found.map((feature) => [feature.id, feature]));
@@ -69,7 +75,9 @@ function status(latest, names, open) {
     if (!latest) return [];
     /** @param {string} id */
     const nameOf = (id) => names.get(id) ?? id;
-    const { lastHeard, fixTime, accuracy, silent, alarms, geofences } = latest.properties;
+    const { lastHeard: arrival, eventTime, fixTime, accuracy, silent, alarms, geofences } = latest.properties;
+    // A replayed message has arrived after the past time at which it is shown.
+    const lastHeard = shownTime != null && Date.parse(arrival ?? '') > shownTime ? eventTime : arrival;
     /**
      * @param {string} name
      * @param {...Child} value
@@ -183,6 +191,7 @@ const readingSection = ([topic, { time, fields }]) =>
  */
 export function activity(id, site, open) {
     const [top, topics, bottom] = [h('div.stack'), h('div.stack'), h('div.stack')];
+    const when = h('p.past');
     const eventList = h('div.stack.activity');
     /** @type {TrackerEvent[]} */
     let events = [];
@@ -205,7 +214,14 @@ export function activity(id, site, open) {
         for (const each of others) each.properties.name = names.get(each.id);
     }
 
+    /** Removes what was read for another time. The next refresh fills the card again. */
+    function reset() {
+        events = [];
+        [when, top, topics, bottom, eventList].forEach((part) => patch(part));
+    }
+
     async function refresh() {
+        const time = shownTime;
         try {
             const [latest, inside, members] = await Promise.all([
                 stateOf(id),
@@ -216,11 +232,13 @@ export function activity(id, site, open) {
                 latest,
                 [inside, ...members].flatMap((list) => list?.features ?? []),
             );
+            if (time !== shownTime) return null;
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             const hint = session.permissions.readWorld
                 ? 'This entity has no latest state.'
                 : 'This entity has no details that you may read.';
-            patch(top, isUnknown ? h('p.hint', hint) : status(latest, names, open));
+            const unknown = time == null ? isUnknown && hint : !latest && NOT_RECORDED;
+            patch(top, unknown ? h('p.hint', unknown) : status(latest, names, open));
             const listed = new Set([id, ...members.flatMap(({ features }) => features.map((each) => each.id))]);
             const areAllListed = listed.size > 1 && inside?.features.every((each) => listed.has(each.id));
             patch(
@@ -230,17 +248,22 @@ export function activity(id, site, open) {
             );
             return latest;
         } catch (error) {
+            if (time !== shownTime) return null;
+            if (time != null) patch(bottom);
             patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));
             return null;
         } finally {
-            patch(topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
+            if (time === shownTime) {
+                patch(when, time != null && `At ${zonedClock(time)}. Ages count from then.`);
+                patch(topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
+            }
         }
     }
 
     async function refreshEvents() {
         if (!session.permissions.readHistory) return;
-        const { value, error } = await settled(get('events', { entity: id, limit: MAX_EVENTS }));
-        events = value?.events ?? events;
+        const { value, error } = await settled(fetchEvents({ entity: id, limit: MAX_EVENTS }));
+        events = (value?.events ?? events).filter(hasHappened);
         /** @param {TrackerEvent} event */
         const row = (event) => eventRow(event, () => open(event.entity === id ? (event.geofence ?? id) : event.entity));
         patch(
@@ -252,5 +275,5 @@ export function activity(id, site, open) {
         );
     }
 
-    return { element: h('div.stack.activity', top, topics, bottom), eventList, refresh, refreshEvents };
+    return { element: h('div.stack.activity', when, top, topics, bottom), eventList, reset, refresh, refreshEvents };
 }

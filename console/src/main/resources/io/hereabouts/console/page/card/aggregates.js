@@ -1,9 +1,10 @@
 // The parts of a place's card that concern aggregates: the members, and the form that creates the rule.
 
-import { documentOf, request, session } from '../common/api.js';
+import { documentOf, queryString, request, session } from '../common/api.js';
 import { h } from '../common/dom.js';
 import { fieldSummary } from '../common/overview.js';
 import { aggregateOf, readingsOf, stateValues } from '../common/readings.js';
+import { atParameter, shownTime } from '../common/time.js';
 import { book } from '../rules/rulebook.js';
 import { editRule } from '../rules/ruledialog.js';
 import { FORMS } from '../rules/ruleforms.js';
@@ -49,7 +50,8 @@ export function loadMembers(id) {
     return Promise.all(
         lists.map(async ({ name, keys }) => {
             const descriptor = JSON.parse(JSON.stringify(keys.members), withId);
-            const answer = await documentOf(await request('POST', `state?limit=${MAX_MEMBERS}`, descriptor));
+            const query = queryString({ limit: MAX_MEMBERS, ...atParameter(shownTime) });
+            const answer = await documentOf(await request('POST', `state?${query}`, descriptor));
             return { name, .../** @type {Answer<'get', 'state'>} */ (answer) };
         }),
     );

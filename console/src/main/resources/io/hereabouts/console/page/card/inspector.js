@@ -3,7 +3,7 @@
 
 import { activity, stateOf } from './activity.js';
 import { alertsOf } from './alerts.js';
-import { getEntity, latest, poll, session, statusOf } from '../common/api.js';
+import { getEntity, latest, pollShown, session, statusOf } from '../common/api.js';
 import { showHistory, showPresent } from './cardhistory.js';
 import { choices } from '../map/choices.js';
 import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
@@ -11,7 +11,7 @@ import { editButton } from '../world/drawing.js';
 import { forgetButton } from './forget.js';
 import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
 import { movePublisher, publisher, sender } from './publisher.js';
-import { editStarted, mapClicked, pastShown, worldChanged } from '../common/signals.js';
+import { editStarted, mapClicked, pastShown, timeShown, worldChanged } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { isOnCrowd, MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
 import { required } from '../common/values.js';
@@ -229,7 +229,7 @@ export function inspect(chosen) {
 export const searchResult = (id, name, hint) =>
     h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
-const refresh = poll(MOVE_MILLIS, async () => {
+const refresh = pollShown(MOVE_MILLIS, async () => {
     const refreshed = card;
     if (!refreshed?.element.isConnected) return;
     const known = await refreshed.refresh();
@@ -243,7 +243,7 @@ const refresh = poll(MOVE_MILLIS, async () => {
         map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
 });
 
-const refreshEvents = poll(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
+const refreshEvents = pollShown(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
 
 function stopFollowing() {
     if (card) card.follow.ariaPressed = 'false';
@@ -278,6 +278,11 @@ mapClicked.listen(({ pixel, at }) => {
     if (!thing && isOnCrowd(pixel) && mapZoom() < 18)
         map.getView().animate({ center: ol.proj.fromLonLat(at), zoom: mapZoom() + 2, duration: 300 });
     else load((signal) => inspectAt(signal, pixel, at, thing));
+});
+timeShown.listen((isSwitch) => {
+    if (isSwitch) card?.reset();
+    // Only a vehicle can be followed, and its mark is at the position of another time.
+    if (card && !card.follow.hidden) mark(null);
 });
 editStarted.listen(close);
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());

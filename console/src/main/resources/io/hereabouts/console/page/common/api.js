@@ -1,6 +1,7 @@
 // The client for the console's HTTP API; see api/openapi.json.
 
-import { synchronize } from './time.js';
+import { timeShown } from './signals.js';
+import { shownTime, synchronize } from './time.js';
 import { parseForeign, required } from './values.js';
 
 /** @import { Answer, Entity, LiveLine, Path, Problem, Query, RequestBody, Session } from '#api' */
@@ -176,7 +177,7 @@ export function latest(millis, task, failed) {
  * Runs the task now, and then every `millis` while the page is visible. After a slow run, the pause is twice as long as
  * that run, so that the page cannot keep the server busy. Returns a function that runs the task as soon as possible.
  *
- * @param {number} millis
+ * @param {number | (() => number)} millis
  * @param {() => unknown} task
  */
 export function poll(millis, task) {
@@ -195,10 +196,27 @@ export function poll(millis, task) {
         } finally {
             const took = performance.now() - begin;
             isRunning = false;
-            timer = setTimeout(run, isWanted ? 0 : Math.max(millis - took, 2 * took));
+            const interval = typeof millis === 'number' ? millis : millis();
+            timer = setTimeout(run, isWanted ? 0 : Math.max(interval - took, 2 * took));
         }
     }
     document.addEventListener('visibilitychange', run);
     timer = setTimeout(run);
     return () => void run();
+}
+
+/** A past time changes only if messages arrive late, or if the recorder is catching up. */
+export const PAST_MILLIS = 10_000;
+
+/**
+ * Polls what depends on the shown time: every `millis` in the present, seldom in the past, and whenever that time
+ * changes.
+ *
+ * @param {number} millis
+ * @param {() => unknown} task
+ */
+export function pollShown(millis, task) {
+    const run = poll(() => (shownTime == null ? millis : PAST_MILLIS), task);
+    timeShown.listen(run);
+    return run;
 }

@@ -1,12 +1,13 @@
 // Events, both those of the tracker and those of a subscription, with their list rows and badges.
 
+import { get } from './api.js';
 import { h } from './dom.js';
 import { fieldSummary } from './overview.js';
 import { flatten } from './readings.js';
-import { age, CLOCK, clock, DAY, now } from './time.js';
+import { age, CLOCK, clock, DAY, now, shownTime } from './time.js';
 import { number, parseForeign } from './values.js';
 
-/** @import { LiveThing, Message, Payload, TrackerEvent } from '#api' */
+/** @import { LiveThing, Message, Payload, Query, TrackerEvent } from '#api' */
 
 /** @typedef {Message & {event: string}} LiveEvent one of the events of a message, such as `enter area` */
 
@@ -28,6 +29,22 @@ const REASONS = new Map(
         entered: 'has entered a geofence',
     }),
 );
+
+/**
+ * Fetches the newest events up to the shown time.
+ *
+ * @param {Query<'events'>} query
+ * @param {AbortSignal} [signal]
+ */
+export const fetchEvents = (query, signal) =>
+    get('events', { ...query, ...(shownTime != null && { to: new Date(shownTime + 1).toISOString() }) }, signal);
+
+/**
+ * Returns whether an event had happened at the shown time, which can have changed since the event was fetched.
+ *
+ * @param {TrackerEvent} event
+ */
+export const hasHappened = ({ time }) => shownTime == null || Date.parse(time) <= shownTime;
 
 /**
  * Returns a colored badge for an event. The text is the event's name, optionally followed by the name of a

@@ -1,6 +1,6 @@
 // Prepares requests to `api/overview`, and turns its responses into texts.
 
-import { clockOfField, timeOfField } from './time.js';
+import { clock, clockOfField, timeOfField } from './time.js';
 import { number, required } from './values.js';
 
 /** @import { Overview, StateFeature } from '#api' */
@@ -44,14 +44,14 @@ export const fieldSummary = (id, fields) =>
         .join(' · ');
 
 /**
- * Returns the warning to show above the list, or false if there is none.
+ * Returns the warning to show above the list, with local times, or false if there is none.
  *
  * @param {Overview} overview
  */
 export function warningOf({ entities, behind, warnings }) {
-    const isLagging = (behind.records ?? 0) > Math.max(MAX_LAG, 5 * entities);
-    const all = [...warnings, ...(isLagging ? [`the state is ${number(behind.records)} records behind`] : [])];
-    return all.length > 0 && all.join('; ');
+    const isLagging = (behind?.records ?? 0) > Math.max(MAX_LAG, 5 * entities);
+    const all = [...warnings, ...(isLagging ? [`the state is ${number(behind?.records)} records behind`] : [])];
+    return all.length > 0 && all.join('; ').replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, clock);
 }
 
 /**

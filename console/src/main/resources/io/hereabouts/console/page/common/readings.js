@@ -2,7 +2,8 @@
 // each entity and topic name, a "reading" has the top-level fields with their times. As in the latest state, a message
 // changes only the fields that it contains.
 
-import { now } from './time.js';
+import { timeShown } from './signals.js';
+import { now, shownTime } from './time.js';
 import { required } from './values.js';
 
 /** @import { Payload } from '#api' */
@@ -28,12 +29,21 @@ const MAX_FIELDS = 4_000;
 const MAX_VALUES = 1_000_000;
 
 /**
- * The entities by id, with the least recently changed first. `topics` has the readings by topic name.
- *
- * @type {Map<string, {topics: Map<string, Reading>, numbers: Map<string, number>, size: number}>}
+ * @typedef {object} Store
+ * @property {Map<string, {topics: Map<string, Reading>, numbers: Map<string, number>, size: number}>} entities by id,
+ *     with the least recently changed first; `topics` has the readings by topic name
+ * @property {number} size the number of values
  */
-const entities = new Map();
-let storedValues = 0;
+
+/** @returns {Store} */
+const emptyStore = () => ({ entities: new Map(), size: 0 });
+
+// A past time has its own readings, because a live subscription continues meanwhile.
+const present = emptyStore();
+let past = emptyStore();
+timeShown.listen(() => (past = emptyStore()));
+
+const shown = () => (shownTime == null ? present : past);
 
 /**
  * Returns the name of the aggregate whose results have this topic name or topic filter, or undefined for any other.
@@ -173,11 +183,13 @@ function readingAfter(last, payload, lastHeard) {
  *
  * @param {string} id
  * @param {Payload[]} payloads
- * @param {string | null} [lastHeard] the entity's `lastHeard` in the latest state; absent for live payloads
+ * @param {string | null} [lastHeard] the entity's `lastHeard` in the state at the shown time; absent for live payloads
  */
 export function record(id, payloads, lastHeard) {
     if (!payloads.length) return;
-    const topics = readingsOf(id);
+    const store = lastHeard === undefined ? present : shown();
+    const { entities } = store;
+    const topics = readingsOf(id, store);
     for (const payload of payloads) {
         const reading = readingAfter(topics.get(payload.topic), payload, lastHeard);
         topics.delete(payload.topic);
@@ -191,17 +203,17 @@ export function record(id, payloads, lastHeard) {
     }
     const values = newestIn(topics);
     const size = Math.max(topics.size, count, values.length);
-    removeReadings(id);
+    removeReadings(id, store);
     entities.set(id, { topics, numbers: numbersOf(values), size });
-    storedValues += size;
-    while (entities.size > MAX_ENTITIES || storedValues > MAX_VALUES)
-        removeReadings(required(entities.keys().next().value));
+    store.size += size;
+    while (entities.size > MAX_ENTITIES || store.size > MAX_VALUES)
+        removeReadings(required(entities.keys().next().value), store);
 }
 
 /** @param {string} id */
-export function removeReadings(id) {
-    storedValues -= entities.get(id)?.size ?? 0;
-    entities.delete(id);
+export function removeReadings(id, store = shown()) {
+    store.size -= store.entities.get(id)?.size ?? 0;
+    store.entities.delete(id);
 }
 
 /**
@@ -210,7 +222,7 @@ export function removeReadings(id) {
  * @param {string} id
  * @returns {Map<string, Reading>}
  */
-export const readingsOf = (id) => entities.get(id)?.topics ?? new Map();
+export const readingsOf = (id, store = shown()) => store.entities.get(id)?.topics ?? new Map();
 
 /**
  * Returns those values of an entity that are numbers, by their paths.
@@ -218,4 +230,4 @@ export const readingsOf = (id) => entities.get(id)?.topics ?? new Map();
  * @param {string} id
  * @returns {Map<string, number>}
  */
-export const numbersOfEntity = (id) => entities.get(id)?.numbers ?? new Map();
+export const numbersOfEntity = (id) => shown().entities.get(id)?.numbers ?? new Map();

@@ -42,12 +42,14 @@ function typicalRange(sorted) {
  *
  * @param {number[]} values
  * @param {Limits} [limits]
+ * @param {Scale | null} [earlier] a scale that the automatic ends must include
  * @returns {Scale | null}
  */
-export function scaleOf(values, [from, to] = [undefined, undefined]) {
+export function scaleOf(values, [from, to] = [undefined, undefined], earlier = null) {
     if (values.length === 0) return null;
     const sorted = Float64Array.from(values).sort();
-    const [low, high] = typicalRange(sorted);
+    const typical = [...typicalRange(sorted), ...(earlier ? [earlier.min, earlier.max] : [])];
+    const [low, high] = [Math.min(...typical), Math.max(...typical)];
     const [min, max] = [from ?? Math.min(low, to ?? low), to ?? Math.max(high, from ?? high)];
     return { min, max, hasLower: sorted[0] < min, hasHigher: sorted[sorted.length - 1] > max };
 }

@@ -39,6 +39,13 @@ export const worldWritten = new Signal();
  */
 export const mapClicked = new Signal();
 
+/**
+ * The page shows another time. The value is true if it has switched between the present and the past.
+ *
+ * @type {Signal<boolean>}
+ */
+export const timeShown = new Signal();
+
 /** The slider of a track shows the vehicle at an earlier position. */
 export const pastShown = new Signal();
 

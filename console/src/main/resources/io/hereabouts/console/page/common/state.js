@@ -10,6 +10,8 @@ import { parseForeign } from './values.js';
 const DEFAULTS = {
     view: 'now',
     entity: '',
+    at: '',
+    span: '',
     range: '',
     map: '',
     hide: '',

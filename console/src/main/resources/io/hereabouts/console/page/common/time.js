@@ -7,6 +7,7 @@ const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 
 export const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 const MINUTE = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
 const DAY_OF_YEAR = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const ZONED = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 const UNITS = Object.entries({ y: 31_557_600, d: 86_400, h: 3_600, min: 60, s: 1 });
 
 let skew = 0;
@@ -23,6 +24,34 @@ export function synchronize(date) {
 }
 
 export const now = () => Date.now() + skew;
+
+/**
+ * The past time whose state the page shows, or null while it shows the present. Ages count from it.
+ *
+ * @type {number | null}
+ */
+export let shownTime = null;
+
+/** @param {number | null} time */
+export function setShownTime(time) {
+    shownTime = time;
+}
+
+export const shownNow = () => shownTime ?? now();
+
+/**
+ * Returns the query parameter `at` for a past time, and no parameter for the present.
+ *
+ * @param {number | null} time
+ */
+export const atParameter = (time) => (time == null ? {} : { at: new Date(time).toISOString() });
+
+/**
+ * Formats a time with its date and the local time zone, such as `21 Mar 2017, 08:00:00 GMT-5`.
+ *
+ * @param {number} time
+ */
+export const zonedClock = (time) => ZONED.format(time);
 
 /**
  * Formats a time as the time of day, including the date unless it is today.
@@ -78,7 +107,7 @@ export function clockOfField(path, value) {
  * @param {Time} time
  */
 export function age(time) {
-    const seconds = Math.max(0, (now() - new Date(time).getTime()) / 1000);
+    const seconds = Math.max(0, (shownNow() - new Date(time).getTime()) / 1000);
     if (Number.isNaN(seconds)) return 'never';
     const [unit, length] = UNITS.find(([, length]) => seconds >= length) ?? ['s', 1];
     return `${Math.floor(seconds / length)}\u00a0${unit}`;

@@ -10,7 +10,7 @@ import { aggregateOf, fieldsOf, numbersOf, numbersOfEntity, readingsOf } from '.
 import { parseLimits, rampColour, scaleOf } from '../common/scale.js';
 import { state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
-import { age, CLOCK, now } from '../common/time.js';
+import { age, CLOCK, shownNow, shownTime } from '../common/time.js';
 import { required } from '../common/values.js';
 
 /** @import { Overview } from '#api' */
@@ -131,6 +131,9 @@ let frame = { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolu
 let scheduled;
 /** @type {{points: Scale | null, places: Scale | null}} */
 let scales = { points: null, places: null };
+
+/** The last scales that had values. In the past they only widen, so that a color keeps its meaning while time moves. */
+let lastScales = scales;
 
 /** @type {Crowd | null} */
 let crowd = null;
@@ -260,6 +263,11 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     }
 }
 
+export function clearOverview() {
+    things.now.clear();
+    crowd = null;
+}
+
 /**
  * Replaces the markers and the crowd of the Now view.
  *
@@ -337,9 +345,11 @@ export function repaint() {
         return scaleOf(
             coloured.flatMap(({ value }) => value ?? []),
             limits,
+            shownTime == null ? null : lastScales[ofPlaces ? 'places' : 'points'],
         );
     };
     scales = { points: scale(false), places: scale(true) };
+    lastScales = { points: scales.points ?? lastScales.points, places: scales.places ?? lastScales.places };
     showLegends(scales, many?.counts);
     const places = all.filter(({ isPlace }) => isPlace);
     colourPlaces(new Map(places.map((each) => [each.id, hasScale() && each.value == null ? null : colourOf(each)])), {
@@ -480,7 +490,7 @@ function labelOf(thing) {
     const { id, name, time, value, isAlarmed, isSilent } = thing;
     if (value != null && frame.size[0] < NARROW && scales.points && isShapeOnly(thing)) return valueText(value);
     const title = name ?? id;
-    const when = id === past?.id ? CLOCK.format(time) : now() - time > OLD_MILLIS && age(time);
+    const when = id === past?.id ? CLOCK.format(time) : shownNow() - time > OLD_MILLIS && age(time);
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && valueText(value),
@@ -622,6 +632,7 @@ function disc(x, y, radius, alpha) {
 }
 
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
+watch(['view', 'field', 'points', 'places'], () => (lastScales = { points: null, places: null }));
 watch(['view', 'field', 'points', 'places', 'labels', 'entity'], () => {
     $('labels').checked = state.labels !== '';
     repaint();

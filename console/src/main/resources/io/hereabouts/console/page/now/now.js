@@ -1,17 +1,20 @@
 // The Now view: the latest state of entities as a list and on the map, and the tracker's recent events. The server
 // searches the state and summarizes crowds, so the page does the same work for a million entities as for two thousand.
 
-import { get, latest, poll, session, settled } from '../common/api.js';
+import { get, latest, PAST_MILLIS, poll, pollShown, session, settled } from '../common/api.js';
 import { $, fill, findAll, h, patch } from '../common/dom.js';
-import { eventRow } from '../common/events.js';
+import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
 import { inspect, searchResult } from '../card/inspector.js';
 import { fitDegrees, map, mapSize } from '../map/map.js';
 import { bboxParameter, fieldSummary, warningOf } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
 import { record, stateValues } from '../common/readings.js';
+import { isBehind } from '../history/recording.js';
+import { rulesSaved, timeShown } from '../common/signals.js';
 import { state, watch } from '../common/state.js';
-import { MOVE_MILLIS, repaint, showOverview, things, thingsInView } from '../map/things.js';
-import { age, clock } from '../common/time.js';
+import { clearOverview, MOVE_MILLIS, repaint, showOverview, things, thingsInView } from '../map/things.js';
+import { age, atParameter, CLOCK, clock, setShownTime, shownTime } from '../common/time.js';
+import { answered, wantedTime } from './timeline.js';
 import { count, number } from '../common/values.js';
 
 /** @import { Overview, RecentEvents, StateFeature } from '#api' */
@@ -27,6 +30,9 @@ const AREA_PER_CELL = 70;
 const MAX_CELLS = 10_000;
 
 let limit = PAGE;
+
+/** Aborts the request for the state when the user switches between the present and the past. */
+let loading = new AbortController();
 
 /**
  * The last response of `api/overview`. It stays on the page while the server is unreachable, as the events do.
@@ -100,14 +106,21 @@ function renderList({ entities, silent, alarmed, matches, list }) {
         limit += PAGE;
         refresh();
     };
-    patch($('now-count'), matches < entities && `${number(matches)} of `, count(entities, 'entity', 'entities'));
+    patch(
+        $('now-count'),
+        matches < entities && `${number(matches)} of `,
+        count(entities, 'entity', 'entities'),
+        shownTime != null && ` at ${CLOCK.format(shownTime)}`,
+    );
     patch($('now-alarmed-count'), `Only with alarm (${number(alarmed)})`);
     $('now-alarmed-count').classList.toggle('raised', alarmed > 0);
     patch($('now-silent-count'), `Only silent (${number(silent)})`);
     patch(
         $('now-list'),
         list.map(row),
-        entities === 0 ? nothingYet() : matches === 0 && h('p.empty', 'No entity that has published matches.'),
+        entities === 0
+            ? shownTime == null && nothingYet()
+            : matches === 0 && h('p.empty', 'No entity that has published matches.'),
         matches > list.length &&
             (limit < MAX_LISTED
                 ? h('button', { onclick: more }, 'Show more')
@@ -126,9 +139,11 @@ const isAimingAtEvent = () =>
 
 /** @param {string[]} warnings */
 function renderEvents(warnings) {
+    const none = shownTime == null ? 'No events yet.' : 'No events until this time.';
     const hint = $('now-search').value
         ? 'No recent event matches the search.'
-        : 'No events yet. Rules cause events, such as an arrival at a site.';
+        : `${none} Rules cause events, such as an arrival at a site.`;
+    events = events.filter(hasHappened);
     patch(
         $('now-events'),
         warnings.map((warning) => h('p.warning', warning)),
@@ -137,42 +152,88 @@ function renderEvents(warnings) {
     );
 }
 
-/** @param {AbortSignal} signal */
-async function load(signal) {
+/**
+ * Makes `time` the shown time, and removes what belongs to another time. The markers stay for a step forward in the
+ * past, so that they move and get their trails.
+ *
+ * @param {number | null} time
+ * @param {boolean} hasAnswer whether the caller shows the state at that time at once
+ */
+function showTime(time, hasAnswer) {
+    if (time === shownTime) return;
+    const isSwitch = time == null || shownTime == null;
+    if (!hasAnswer || time == null || shownTime == null || time < shownTime) clearOverview();
+    setShownTime(time);
+    if (isSwitch) events = [];
+    timeShown.emit(isSwitch);
+    if (!isSwitch) renderEvents([]);
+    else patch($('now-events'));
+    if (hasAnswer) return;
+    overview = null;
+    for (const id of ['now-count', 'now-warning', 'now-list']) patch($(id));
+    patch($('now-alarmed-count'), 'Only with alarm');
+    patch($('now-silent-count'), 'Only silent');
+    $('now-alarmed-count').classList.remove('raised');
+    repaint();
+}
+
+/**
+ * @param {number | null} time
+ * @param {AbortSignal} signal
+ */
+async function load(time, signal) {
     // The World view uses this data too, without the search, so that a user can see the vehicles when drawing a site.
     const isNow = state.view === 'now';
     const q = isNow ? $('now-search').value.trim() : '';
     const query = { q, limit, silent: isNow && $('now-silent').checked, alarmed: isNow && $('now-alarmed').checked };
-    if (mayFit && isNow && (overview?.entities ?? 1) > 2 * fitted) {
-        const { densest, entities } = await get('overview', { limit: 0 }, signal);
+    if (mayFit && isNow && (time == null || !fitted) && (overview?.entities ?? 1) > 2 * fitted) {
+        const { densest, entities } = await get('overview', { limit: 0, ...atParameter(time) }, signal);
         if (densest && mayFit) fitDegrees(densest);
         if (densest) fitted = entities;
     }
     const { field } = state;
     const cells = Math.min(MAX_CELLS, Math.round(((mapSize()[0] + 80) * (mapSize()[1] + 80)) / AREA_PER_CELL));
-    overview = await get('overview', { ...query, bbox: viewport(), field, cells }, signal);
+    const answer = await get('overview', { ...query, bbox: viewport(), field, cells, ...atParameter(time) }, signal);
+    signal.throwIfAborted();
+    showTime(time, true);
+    overview = answer;
     for (const { id, properties } of overview.list) record(id, properties.payloads ?? [], properties.lastHeard);
     showOverview(overview, field);
     return overview;
 }
 
-const refresh = poll(MOVE_MILLIS, async () => {
+/** Returns the time between two requests for the state. The past changes quickly only while it is being recorded. */
+function interval() {
+    const recording = overview?.recording;
+    if (shownTime == null) return MOVE_MILLIS;
+    const isRecorded = recording && (!recording.rules.length || !isBehind(recording));
+    return isRecorded ? PAST_MILLIS : 3 * MOVE_MILLIS;
+}
+
+const refresh = poll(interval, async () => {
     if (thingsInView() !== things.now || !session.permissions.readState) return;
-    const warning = await load(AbortSignal.timeout(TIMEOUT_MILLIS)).then(
-        warningOf,
-        (error) => `This list and the map are not up to date. ${error.message}`,
+    const time = wantedTime();
+    const { signal } = loading;
+    const answer = await settled(load(time, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)])));
+    if (signal.aborted) return;
+    showTime(time, false);
+    void answered(time, answer);
+    const { value, error } = answer;
+    const denied = state.at && !session.permissions.readHistory && 'This is the present. The past needs read-history.';
+    patch(
+        $('now-warning'),
+        value ? denied || warningOf(value) : `This list and the map are not up to date. ${error?.message}`,
     );
-    patch($('now-warning'), warning);
     if (!overview) return;
     renderList(overview);
     repaint();
 });
 
 // The events have a poll of their own, so that the list and the map do not depend on the history database.
-const refreshEvents = poll(MOVE_MILLIS, async () => {
+const refreshEvents = pollShown(MOVE_MILLIS, async () => {
     if (state.view !== 'now' || !session.permissions.readHistory) return;
     const query = { q: $('now-search').value.trim(), limit: 30 };
-    const { value, error } = await settled(get('events', query, AbortSignal.timeout(TIMEOUT_MILLIS)));
+    const { value, error } = await settled(fetchEvents(query, AbortSignal.timeout(TIMEOUT_MILLIS)));
     // The event list is not updated while the user is about to click a row, because the row would move away.
     if (value && !isAimingAtEvent()) events = value.events;
     renderEvents(value?.warnings ?? [`Cannot read the events: ${error?.message}`]);
@@ -211,5 +272,14 @@ if (session.permissions.readState) {
     for (const type of ['pointerdown', 'wheel', 'keydown'])
         $('map').addEventListener(type, () => (mayFit = false), { passive: true });
     watch(['entity'], () => (mayFit &&= !state.entity));
-    watch(['view', 'entity', 'field'], refresh);
+    watch(['view', 'entity', 'field', 'at'], () => {
+        // The markers of the present must not stay under the caption of a past time, or the reverse.
+        if ((wantedTime() == null) !== (shownTime == null)) {
+            loading.abort();
+            loading = new AbortController();
+            showTime(wantedTime(), false);
+        }
+        refresh();
+    });
+    rulesSaved.listen(refresh);
 }
