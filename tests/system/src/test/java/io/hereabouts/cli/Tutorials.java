@@ -33,11 +33,12 @@ final class Tutorials implements AutoCloseable {
         openConsole();
         importExample("city/exampleton.osm.pbf", 176);
         importExample("city/sensors.csv", 12);
+        addAggregate();
         selectSensors();
         browser.press("body", "Watch it live");
         browser.sees("#live-status", "Subscribed");
 
-        reader.followUntil("## 5. Find the rush hour");
+        reader.followUntil("## 6. Find the rush hour");
         browser.sees("#live-figures", "96");
         browser.sees("#messages", "sensor/101", "sensor/102", "sensor/103", "sensor/104");
         assertThat(browser.text("#messages")).doesNotContain("sensor/109");
@@ -47,8 +48,8 @@ final class Tutorials implements AutoCloseable {
         browser.press(FORM, "Save");
         browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
 
-        reader.followUntil("## 6. Color the roads");
-        colorRoads();
+        reader.followUntil("## 7. Play the morning");
+        playTheMorning();
         assertNoErrors();
     }
 
@@ -88,7 +89,6 @@ final class Tutorials implements AutoCloseable {
     }
 
     private void selectSensors() {
-        browser.sees("#world-size", "188 entities");
         browser.press("nav", "Build");
         browser.press("#form", "Add stage");
         browser.type("#stage-0 [placeholder^='Search for an entity']", "Old Town", Keys.ENTER);
@@ -103,7 +103,8 @@ final class Tutorials implements AutoCloseable {
         browser.seesOnMap(STAGE_1_COLOR);
     }
 
-    private void colorRoads() {
+    private void addAggregate() {
+        browser.sees("#world-size", "188 entities");
         browser.press("nav", "Now");
         browser.type("#now-search", "Market Street");
         browser.press("#now-places", "Market Streetroad");
@@ -111,10 +112,30 @@ final class Tutorials implements AutoCloseable {
         browser.type(FORM + " [name=members]", "sensor");
         browser.press(FORM, "Any sensor");
         browser.press(FORM, "mean");
-        browser.type(FORM + " [name=value]", "payload.speed", Keys.ENTER);
-        browser.sees("#inspector .reading", "Aggregate road", "speed", "52");
+        browser.type(FORM + " [name=value]", "payload.speed");
+        browser.press(FORM, "More options");
+        browser.type(FORM + " [name=every]", "0", Keys.ENTER);
+        browser.press("#inspector", "Record the aggregate road");
+        browser.press(FORM, "Save");
+        browser.type("#now-search", " ", Keys.BACK_SPACE);
+    }
+
+    private void playTheMorning() {
+        browser.press("nav", "Now");
+        browser.sees("#timeline .readout", "3 Mar 2024, 23:00:00", "4 Mar 23:00");
+        browser.type("#now-search", "Market Street");
+        browser.press("#now-places", "Market Streetroad");
+        browser.type("#now-search", " ", Keys.BACK_SPACE);
+        browser.sees("#inspector .reading", "Aggregate road");
         browser.sees("#inspector .members [title='sensor/101']", "Market Street west");
-        browser.sees("#inspector .members [title='sensor/102']");
+        browser.slide(Keys.HOME + Keys.ARROW_RIGHT.toString().repeat(36));
+        browser.sees("#inspector .reading", "08:00:00", "21.5");
+        browser.sees("#legend .places", "21");
+        browser.slide(Keys.ARROW_LEFT.toString().repeat(12));
+        browser.sees("#inspector .reading", "05:00:00", "51.5");
+        browser.sees("#legend .places", "21", "52");
+        browser.slide(Keys.END + Keys.ARROW_LEFT.toString().repeat(2), Keys.SPACE);
+        browser.sees("#timeline .caption", "4 Mar 2024, 23:00:00");
     }
 
     private void acceptDevice() {
