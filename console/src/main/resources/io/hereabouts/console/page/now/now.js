@@ -233,7 +233,9 @@ const refresh = poll(interval, async () => {
 const refreshEvents = pollShown(MOVE_MILLIS, async () => {
     if (state.view !== 'now' || !session.permissions.readHistory) return;
     const query = { q: $('now-search').value.trim(), limit: 30 };
+    const wasPresent = shownTime == null;
     const { value, error } = await settled(fetchEvents(query, AbortSignal.timeout(TIMEOUT_MILLIS)));
+    if (wasPresent !== (shownTime == null)) return;
     // The event list is not updated while the user is about to click a row, because the row would move away.
     if (value && !isAimingAtEvent()) events = value.events;
     renderEvents(value?.warnings ?? [`Cannot read the events: ${error?.message}`]);

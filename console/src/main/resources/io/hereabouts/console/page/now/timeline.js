@@ -1,7 +1,7 @@
 // The time slider below the map of the Now view. Its controls set the wanted time, which is `at` in the page's state.
 // Its caption says the time of what the page shows, which differs until the server has answered.
 
-import { session } from '../common/api.js';
+import { get, session, settled } from '../common/api.js';
 import { $, button, focused, h, patch } from '../common/dom.js';
 import { localTime } from '../history/range.js';
 import { aggregateOf } from '../common/readings.js';
@@ -48,6 +48,7 @@ let nextFrame;
 let frameRequestedAt = 0;
 
 let isAnswered = false;
+let isPresentKnown = false;
 
 /** Returns the past time that the page is to show, or null for the present. Only the Now view shows the past. */
 export function wantedTime() {
@@ -159,6 +160,7 @@ function render() {
 
 /** @param {Overview} overview */
 function notePresent({ list, markers, crowd }) {
+    isPresentKnown = true;
     // The result of an aggregate can be new although all its members were replayed.
     const senders = [...list, ...markers]
         .map(({ properties }) => properties)
@@ -207,6 +209,12 @@ export async function answered(time, { value, error }) {
     setPlaying(isPlaying && !error);
     if (isAnswered && isPlaying) nextFrame = setTimeout(advance, frameRequestedAt + MOVE_MILLIS - performance.now());
     if (time == null) return;
+    if (!isPresentKnown) {
+        // A link to a past time has not shown the present.
+        isPresentKnown = true;
+        const latest = await settled(get('overview'));
+        if (latest.value) notePresent(latest.value);
+    }
     const content = value
         ? value.entities === 0 && (await explainEmpty(time, value))
         : h('p.error', `Cannot show this time. ${error?.message}`);
