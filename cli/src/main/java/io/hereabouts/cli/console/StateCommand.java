@@ -329,10 +329,12 @@ public final class StateCommand implements Callable<Integer> {
         } else if (feature.hasNonNull("geometry")) {
             place += " in the world model";
         }
+        // The arrival of a late or replayed message can be after the past time.
+        String arrival = feature.has("at") ? "recorded" : "last heard";
         Table table = new Table()
                 .row("entity", feature.path("id").asText())
                 .row("place", place)
-                .row("last heard", properties.path("lastHeard").asText("never"));
+                .row(arrival, properties.path("lastHeard").asText("never"));
         properties.path("categories").forEach(each -> table.row("category", each.asText()));
         properties.path("silent").forEach(each -> table.row("silent", each.asText()));
         for (JsonNode each : properties.path("alarms")) {

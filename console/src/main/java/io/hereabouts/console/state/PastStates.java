@@ -93,7 +93,7 @@ public final class PastStates {
      * @throws HttpStatusException 400 if the time is invalid or in the future; 401 or 403 without {@code read-history}
      */
     static Optional<Instant> timeOf(Request request) {
-        if (request.query("at").isEmpty()) {
+        if (!request.parameters().containsKey("at")) {
             return Optional.empty();
         }
         request.caller().require(Permission.READ_HISTORY);

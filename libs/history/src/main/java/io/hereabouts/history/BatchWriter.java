@@ -220,7 +220,7 @@ final class BatchWriter {
         if (run.get(0) instanceof Change.Message) {
             MessageTables.insert(sql, Lists.transform(run, change -> (Change.Message) change));
         } else if (run.get(0) instanceof Change.Removal) {
-            MessageTables.markRemoved(sql, Lists.transform(run, change -> (Change.Removal) change));
+            Removals.insert(sql, Lists.transform(run, change -> (Change.Removal) change));
         } else if (run.get(0) instanceof Change.Event) {
             EventTables.insert(sql, Lists.transform(run, change -> (Change.Event) change));
         } else {

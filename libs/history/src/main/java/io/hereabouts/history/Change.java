@@ -15,7 +15,8 @@ sealed interface Change {
      * A publication to store.
      *
      * @param hash the {@linkplain io.hereabouts.schemas.mqtt.Reading#identity identity} of the reading
-     * @param shape the same for two messages of an entity if the newer one hides the older one in the entity's state
+     * @param shape the same for two messages of an entity if the newer one hides the older one in the entity's state;
+     *     negative if the message has a fix
      * @param json the payload if it is JSON
      * @param rawPayload any other payload
      */
@@ -78,8 +79,8 @@ sealed interface Change {
             @Nullable String json)
             implements Change {}
 
-    /** The end of an entity that its feed no longer lists. */
-    record Removal(String entity, Instant arrived) implements Change {}
+    /** A request to the tracker to forget entities, which a feed also sends for an item that it no longer lists. */
+    record Removal(EntityPattern entities, Instant arrived) implements Change {}
 
     /**
      * A request to delete the history of one entity, or of all entities whose id begins with {@code id}.

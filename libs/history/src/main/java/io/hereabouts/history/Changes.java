@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.model.text.Timestamps;
@@ -128,15 +129,16 @@ final class Changes {
     private static int shapeOf(Publication publication, boolean hasFix) {
         String topic = publication.getTopic();
         ByteBuffer fields = TrackerTopics.isAggregate(topic) ? ByteBuffer.allocate(0) : publication.getPayload();
-        return 2 * Values.shapeOf(topic, fields) + (hasFix ? 1 : 0);
+        int hash = Values.shapeOf(topic, fields) & Integer.MAX_VALUE;
+        return hasFix ? ~hash : hash;
     }
 
-    /** Returns null if a user has asked to forget the entity, because that request leaves the history as it is. */
-    private static @Nullable Change removal(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
-        String reason = new String(payloadOf(Framing.decode(record.value(), Publication.class)), UTF_8);
-        return Keys.isEntity(record.key()) && reason.equals(TrackerTopics.REMOVED)
-                ? new Change.Removal(entityOf(record), Instant.ofEpochMilli(record.timestamp()))
-                : null;
+    private static Change removal(ConsumerRecord<byte[], byte[]> record) throws UndecodableException {
+        boolean isPrefix = Keys.isForgetPrefix(record.key());
+        String id = isPrefix
+                ? new String(payloadOf(Framing.decode(record.value(), Publication.class)), UTF_8)
+                : entityOf(record);
+        return new Change.Removal(new EntityPattern(id, isPrefix), Instant.ofEpochMilli(record.timestamp()));
     }
 
     private static Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {

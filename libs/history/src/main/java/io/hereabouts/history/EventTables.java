@@ -87,7 +87,8 @@ final class EventTables {
                 || sql.update("DELETE FROM event_sizes WHERE " + arrived, from, before) > 0;
     }
 
-    private static boolean delete(Sql sql, String table, String condition, Object... parameters) throws SQLException {
+    /** Deletes some rows that satisfy a condition. Returns false if there was none. */
+    static boolean delete(Sql sql, String table, String condition, Object... parameters) throws SQLException {
         return sql.update(sql.dialect().deleteAtMost(ROWS_PER_DELETE, table, condition), parameters) > 0;
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * A table of messages that expire together, because they arrived on the same day and match the same rules. Immutable.
  *
  * @param filters the topic filters that the messages have matched
- * @param hasShapes whether the table has the columns {@code shape} and {@code removed}, which version 4.0.0 lacked
+ * @param hasShapes whether the table has the column {@code shape}, which version 4.0.0 lacked
  * @param first the earliest event time in the table
  * @param last the latest event time in the table
  */

@@ -103,25 +103,6 @@ final class MessageTables {
         return id;
     }
 
-    /**
-     * Stores the time of a removal in the entity's last message, so that both expire together. Only the segments of the
-     * last day are changed, because a snapshot normally reads no older ones.
-     */
-    static void markRemoved(Sql sql, List<Change.Removal> removals) throws SQLException {
-        Instant since = removals.get(0).arrived().minus(SeriesKind.LEVEL.defaultMaxAge());
-        for (MessageSegment segment : MessageSegment.during(sql, new TimeRange(since, TimeRange.ALL.to()))) {
-            if (segment.hasShapes() && !segment.replayed()) {
-                sql.batch(
-                        """
-                        UPDATE %1$s SET removed = ? WHERE entity = ? AND removed IS NULL
-                        AND time = (SELECT max(time) FROM %1$s WHERE entity = ? AND arrived <= ?)"""
-                                .formatted(segment.table()),
-                        removals,
-                        each -> List.of(each.arrived(), each.entity(), each.entity(), each.arrived()));
-            }
-        }
-    }
-
     /** Deletes the duplicates of these messages from a segment. */
     static void delete(Sql sql, String table, List<Message> messages) throws SQLException {
         sql.batch("DELETE FROM " + table + " WHERE entity = ? AND time = ? AND hash = ?", messages, Message::key);

@@ -138,7 +138,7 @@ final class PostgisDialect implements Dialect {
 
     @Override
     public void createSegment(Sql sql, String table) throws SQLException {
-        sql.update("CREATE TABLE " + table + " (shape integer, removed timestamptz, PRIMARY KEY (entity, time, hash))"
+        sql.update("CREATE TABLE " + table + " (shape integer, PRIMARY KEY (entity, time, hash))"
                 + " INHERITS (messages)");
         sql.update("CREATE INDEX ON " + table + " USING brin (time)");
     }

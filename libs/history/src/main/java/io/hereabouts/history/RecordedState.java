@@ -27,7 +27,6 @@ final class RecordedState {
     private Values values = Values.NONE;
     private @Nullable StateFix fix;
     private long lastHeard;
-    private long removed;
 
     RecordedState(boolean isReplayed) {
         this.isReplayed = isReplayed;
@@ -46,11 +45,6 @@ final class RecordedState {
         }
     }
 
-    /** Notes that a feed has removed the entity at a time, in epoch milliseconds. */
-    void addRemoval(long time) {
-        removed = Math.max(removed, time);
-    }
-
     void addVisit(StateGeofence visit) {
         geofences.add(visit);
     }
@@ -63,12 +57,17 @@ final class RecordedState {
         alarms.add(alarm);
     }
 
-    /** Returns whether the entity has a message, has not been removed since, and is not older than a time. */
-    boolean existsSince(long notBefore) {
-        Values current = currentValues();
-        return lastHeard > removed
-                && !current.payloads().isEmpty()
-                && Measured.ofEntity(fix, current, lastHeard).time() >= notBefore;
+    boolean hasMessages() {
+        return !currentValues().payloads().isEmpty();
+    }
+
+    boolean lacksFix() {
+        return fix == null && hasMessages();
+    }
+
+    /** Returns the time from which the age of the entity counts, in epoch milliseconds. */
+    long eventTime() {
+        return Measured.ofEntity(fix, currentValues(), lastHeard).time();
     }
 
     /** An empty result says that the aggregate has ended. */

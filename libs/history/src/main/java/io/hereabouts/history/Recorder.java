@@ -192,7 +192,11 @@ public final class Recorder implements HealthCheck, AutoCloseable {
 
     static void deleteExpired(HistoryDatabase database, Instant now) throws HistoryException {
         database.write(sql -> Recording.markExpired(sql, now));
-        writeUntilDone(database, sql -> MessageTables.dropExpired(sql, now) || EventTables.deleteExpired(sql, now));
+        writeUntilDone(
+                database,
+                sql -> MessageTables.dropExpired(sql, now)
+                        || EventTables.deleteExpired(sql, now)
+                        || Removals.deleteExpired(sql, now));
     }
 
     private static void writeUntilDone(HistoryDatabase database, HistoryDatabase.Query<Boolean> step)

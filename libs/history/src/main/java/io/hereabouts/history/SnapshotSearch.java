@@ -3,8 +3,8 @@ package io.hereabouts.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,8 +33,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the state of entities at a past time, in one transaction. Not thread-safe.
@@ -53,6 +52,9 @@ final class SnapshotSearch {
 
     /** The number of messages that are read in place of the shapes, if an entity has too many or a segment has none. */
     private static final int NEWEST_MESSAGES = 32;
+
+    /** How far back the fix of an entity is searched that has only sent other messages, as a parked van does. */
+    private static final Duration MAX_FIX_AGE = Duration.ofDays(7);
 
     private static final int ENTITIES_PER_QUERY = 500;
 
@@ -77,8 +79,10 @@ final class SnapshotSearch {
     /** The states of the entities that are being read. */
     private final Map<Source, RecordedState> states = new HashMap<>();
 
+    private Map<String, Instant> removals = Map.of();
     private final Set<String> incomplete = new HashSet<>();
     private final LongSummaryStatistics replayedTimes = new LongSummaryStatistics();
+    private boolean hasLiveMessages;
 
     SnapshotSearch(Sql sql, EntityScope scope, SnapshotSelection selection) {
         this.sql = sql;
@@ -91,48 +95,56 @@ final class SnapshotSearch {
         Map<MessageSegment, Set<String>> plan = listEntities();
         SortedSet<String> all = new TreeSet<>();
         plan.values().forEach(all::addAll);
-        EntityId inside = selection.inside();
+        Duration maxAge = selection.maxAge();
+        long notBefore =
+                maxAge == null ? Long.MIN_VALUE : selection.at().minus(maxAge).toEpochMilli();
         int incompleteEntities = 0;
         for (List<String> some : Iterables.partition(all, ENTITIES_PER_QUERY)) {
-            for (Map.Entry<MessageSegment, Set<String>> segment : plan.entrySet()) {
-                readMessages(
-                        segment.getKey(),
-                        some.stream().filter(segment.getValue()::contains).toList());
-            }
-            readAlerts(some);
-            if (inside != null) {
-                readVisits(some, inside.value());
-            }
+            read(plan, some);
             for (String entity : some) {
-                Source source = sourceOf(entity);
-                if (source != null) {
-                    consumer.accept(entity, state(source).toRecord());
+                // As in the latest state, replayed messages count only for an entity that has no live ones.
+                boolean isLive =
+                        state(new Source(entity, /* isReplayed= */ false)).hasMessages();
+                RecordedState state = state(new Source(entity, !isLive));
+                hasLiveMessages |= isLive;
+                if (state.hasMessages() && state.eventTime() >= notBefore) {
+                    consumer.accept(entity, state.toRecord());
                     incompleteEntities += incomplete.contains(entity) ? 1 : 0;
                 }
             }
-            states.clear();
-            incomplete.clear();
         }
         List<Recording> recordings =
                 Recording.all(sql).stream().filter(each -> !each.isEvents()).toList();
-        List<TimeRange> replays = replayedTimes.getCount() == 0
-                ? List.of()
-                : List.of(new TimeRange(
-                        Instant.ofEpochMilli(replayedTimes.getMin()), Instant.ofEpochMilli(replayedTimes.getMax())));
         return new SnapshotCoverage(
-                Coverage.load(sql, recordings, replays, range, now),
+                Coverage.load(sql, recordings, replays(), range, now),
                 recordings.stream().map(Recording::filter).toList(),
                 incompleteEntities);
     }
 
-    /** Returns the live source if it is recent enough, otherwise the replayed source, or null. Levels do the same. */
-    private @Nullable Source sourceOf(String entity) {
-        Duration maxAge = selection.maxAge();
-        long notBefore = (maxAge == null ? range.from() : selection.at().minus(maxAge)).toEpochMilli();
-        return Stream.of(new Source(entity, /* isReplayed= */ false), new Source(entity, /* isReplayed= */ true))
-                .filter(source -> state(source).existsSince(notBefore))
-                .findFirst()
-                .orElse(null);
+    /** Returns the times that count as recorded because of a replay, which must not hide a gap in live messages. */
+    private List<TimeRange> replays() {
+        return replayedTimes.getCount() == 0 || hasLiveMessages
+                ? List.of()
+                : List.of(new TimeRange(
+                        Instant.ofEpochMilli(replayedTimes.getMin()), Instant.ofEpochMilli(replayedTimes.getMax())));
+    }
+
+    /** Replaces the states with those of some entities. */
+    private void read(Map<MessageSegment, Set<String>> plan, List<String> entities) throws SQLException {
+        states.clear();
+        incomplete.clear();
+        removals = Removals.last(sql, entities, selection.at());
+        for (Map.Entry<MessageSegment, Set<String>> segment : plan.entrySet()) {
+            readMessages(
+                    segment.getKey(),
+                    entities.stream().filter(segment.getValue()::contains).toList());
+        }
+        readOlderFixes(entities);
+        readAlerts(entities);
+        EntityId inside = selection.inside();
+        if (inside != null) {
+            readVisits(entities, inside.value());
+        }
     }
 
     private RecordedState state(Source source) {
@@ -175,13 +187,11 @@ final class SnapshotSearch {
         Set<String> withoutShapes = new HashSet<>(segment.hasShapes() ? List.of() : entities);
         if (segment.hasShapes() && !entities.isEmpty()) {
             Kinds shapes = new Kinds(segment.table(), "shape", "true", "kafka_offset");
-            Select last = lastOfEach(shapes, MESSAGE_COLUMNS + ", removed, listed_id, number", entities, range.from());
+            Select last = lastOfEach(shapes, MESSAGE_COLUMNS + ", listed_id, number", entities, range.from());
             sql.scan(last.then("ORDER BY kafka_offset"), row -> {
-                if (row.getString(1) != null) {
-                    addMessage(segment, row);
-                }
-                if (row.getInt(11) > MAX_KINDS) {
-                    withoutShapes.add(row.getString(10));
+                addMessage(segment, row);
+                if (row.getInt(10) > MAX_KINDS) {
+                    withoutShapes.add(row.getString(9));
                 }
                 return true;
             });
@@ -191,55 +201,95 @@ final class SnapshotSearch {
         }
     }
 
+    private void readOlderFixes(List<String> entities) throws SQLException {
+        Instant from = Comparators.min(selection.at().minus(MAX_FIX_AGE), range.from());
+        List<MessageSegment> segments = new ArrayList<>(MessageSegment.during(sql, new TimeRange(from, range.from())));
+        segments.sort(Comparator.comparing(MessageSegment::last).reversed());
+        for (MessageSegment segment : segments) {
+            List<String> lacking = entities.stream()
+                    .filter(entity ->
+                            state(new Source(entity, segment.replayed())).lacksFix())
+                    .toList();
+            if (segment.hasShapes() && !lacking.isEmpty()) {
+                Kinds fixes = new Kinds(segment.table(), "shape", "shape < 0", "kafka_offset");
+                sql.scan(lastOfEach(fixes, MESSAGE_COLUMNS, lacking, from).then("ORDER BY kafka_offset"), row -> {
+                    addMessage(segment, row);
+                    return true;
+                });
+            }
+        }
+    }
+
     private void readNewestMessages(MessageSegment segment, String entity) throws SQLException {
-        Select newest = new Select(segment.hasShapes() ? "*" : "*, NULL AS removed", segment.table())
+        Select newest = new Select("*", segment.table())
                 .where("entity = ?", entity)
                 .during(range)
                 .then("ORDER BY time DESC, kafka_offset DESC LIMIT " + NEWEST_MESSAGES);
-        Select oldestFirst = new Select(
-                        MESSAGE_COLUMNS + ", removed", "(" + newest.text() + ") newest", newest.parameters())
+        Select oldestFirst = new Select(MESSAGE_COLUMNS, "(" + newest.text() + ") newest", newest.parameters())
                 .then("ORDER BY kafka_offset");
-        if (sql.list(oldestFirst, row -> addMessage(segment, row)).size() == NEWEST_MESSAGES) {
+        List<Boolean> read = sql.list(oldestFirst, row -> {
+            addMessage(segment, row);
+            return true;
+        });
+        if (read.size() == NEWEST_MESSAGES) {
             incomplete.add(entity);
         }
     }
 
-    @CanIgnoreReturnValue
-    private RecordedState addMessage(MessageSegment segment, ResultSet row) throws SQLException {
-        RecordedState state = state(new Source(row.getString(1), segment.replayed()));
-        Measured measured =
-                new Measured(sql.time(row, 2).toEpochMilli(), sql.time(row, 3).toEpochMilli());
+    /** Adds a row that begins with the {@link #MESSAGE_COLUMNS}, unless these are null. */
+    private void addMessage(MessageSegment segment, ResultSet row) throws SQLException {
+        if (row.getString(1) == null) {
+            return;
+        }
+        Source source = new Source(row.getString(1), segment.replayed());
+        Instant time = sql.time(row, 2);
+        Instant arrived = sql.time(row, 3);
+        if (wasForgotten(source, time, arrived)) {
+            return;
+        }
         Location location = row.getObject(4) == null ? null : new Location(row.getDouble(4), row.getDouble(5));
         String json = row.getString(7);
         byte[] payload = json == null ? requireNonNullElse(row.getBytes(8), TOO_LARGE) : json.getBytes(UTF_8);
-        state.addMessage(row.getString(6), ByteBuffer.wrap(payload), location, measured);
-        Instant removed = sql.optionalTime(row, 9);
-        if (removed != null && removed.isBefore(range.to())) {
-            state.addRemoval(removed.toEpochMilli());
-        }
+        state(source)
+                .addMessage(
+                        row.getString(6),
+                        ByteBuffer.wrap(payload),
+                        location,
+                        new Measured(time.toEpochMilli(), arrived.toEpochMilli()));
         if (segment.replayed()) {
-            replayedTimes.accept(measured.time());
+            replayedTimes.accept(time.toEpochMilli());
         }
-        return state;
+    }
+
+    /**
+     * Returns whether a removal has made the tracker forget a live message or event. An item that returns to its feed
+     * with a time from before the removal counts only from its return.
+     */
+    private boolean wasForgotten(Source source, Instant time, Instant arrived) {
+        Instant removed = source.isReplayed ? null : removals.get(source.entity);
+        return removed != null
+                && (!arrived.isAfter(removed) || (!time.isAfter(removed) && arrived.isAfter(selection.at())));
     }
 
     /** Adds each alarm whose last event is {@code raised}, and each silence whose last event is {@code silent}. */
     private void readAlerts(List<String> entities) throws SQLException {
         Kinds alerts = new Kinds("events", ALERT, IS_ALERT, "id");
-        String columns = "entity, replayed, event, rule, geofence, coalesce(since, time), listed_id, number";
+        String columns =
+                "entity, replayed, event, rule, geofence, coalesce(since, time), listed_id, number, time, arrived";
         // With a condition on the kind of event in SQL, PostgreSQL would read all such events.
         sql.scan(lastOfEach(alerts, columns, entities, TimeRange.ALL.from()).atVisibleGeofence(scope), row -> {
             if (row.getInt(8) > MAX_KINDS) {
                 incomplete.add(row.getString(7));
             }
-            if ("silent".equals(row.getString(3))) {
-                stateOf(row).addSilence(row.getString(4));
-            } else if ("raised".equals(row.getString(3))) {
-                stateOf(row)
-                        .addAlarm(new StateAlarm(
-                                row.getString(4),
-                                row.getString(5),
-                                sql.time(row, 6).toEpochMilli()));
+            if (row.getString(1) == null || wasForgotten(sourceOf(row), sql.time(row, 9), sql.time(row, 10))) {
+                return true;
+            }
+            RecordedState state = state(sourceOf(row));
+            if (row.getString(3).equals("silent")) {
+                state.addSilence(row.getString(4));
+            } else if (row.getString(3).equals("raised")) {
+                state.addAlarm(new StateAlarm(
+                        row.getString(4), row.getString(5), sql.time(row, 6).toEpochMilli()));
             }
             return true;
         });
@@ -252,28 +302,33 @@ final class SnapshotSearch {
                 (WITH listed (listed_id) AS (%1$s) SELECT * FROM listed) found JOIN visits ON visits.%2$s = (
                     SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND entered <= ?
                     ORDER BY entered DESC LIMIT 1)"""
-                        .formatted(valuesOf(entities), sql.dialect().rowId());
+                        .formatted(Sql.rows(entities.size()), sql.dialect().rowId());
         List<Object> values = new ArrayList<>(entities);
         Collections.addAll(values, geofence, selection.at());
-        Select open = new Select("entity, replayed, collection, entered", join, values)
+        Select open = new Select("entity, replayed, collection, entered, arrived", join, values)
                 .where("exited IS NULL OR exited > ?", selection.at())
                 .atVisibleGeofence(scope);
         sql.scan(open, row -> {
-            long entered = sql.time(row, 4).toEpochMilli();
-            stateOf(row).addVisit(new StateGeofence(row.getString(3), geofence, entered, /* moving= */ false));
+            Instant entered = sql.time(row, 4);
+            // The arrival of a visit is that of its exit, which can be long after the time of the snapshot.
+            if (!wasForgotten(sourceOf(row), entered, Comparators.min(sql.time(row, 5), selection.at()))) {
+                state(sourceOf(row))
+                        .addVisit(new StateGeofence(
+                                row.getString(3), geofence, entered.toEpochMilli(), /* moving= */ false));
+            }
             return true;
         });
     }
 
-    /** Returns the state for a row that begins with the columns {@code entity} and {@code replayed}. */
-    private RecordedState stateOf(ResultSet row) throws SQLException {
-        return state(new Source(row.getString(1), row.getBoolean(2)));
+    /** Reads a row that begins with the columns {@code entity} and {@code replayed}. */
+    private static Source sourceOf(ResultSet row) throws SQLException {
+        return new Source(row.getString(1), row.getBoolean(2));
     }
 
     /**
      * The kinds of rows in a table that has an index on the entity, the kind, the time and the sequence.
      *
-     * @param condition the condition of a partial index
+     * @param condition a condition that this index can test
      * @param sequence the column that orders the rows of one time
      */
     private record Kinds(String table, String expression, String condition, String sequence) {}
@@ -297,7 +352,7 @@ final class SnapshotSearch {
                     SELECT %6$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s = kind AND time BETWEEN ? AND ?
                     ORDER BY time DESC, %5$s DESC LIMIT 1)"""
                         .formatted(
-                                valuesOf(entities),
+                                Sql.rows(entities.size()),
                                 kinds.table,
                                 kinds.expression,
                                 kinds.condition,
@@ -307,9 +362,5 @@ final class SnapshotSearch {
         List<Object> values = new ArrayList<>(entities);
         Collections.addAll(values, from, selection.at());
         return new Select(columns, join, values);
-    }
-
-    private static String valuesOf(List<String> entities) {
-        return "VALUES " + String.join(", ", Collections.nCopies(entities.size(), "(?)"));
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The time and the entities of a snapshot, which is their state at a past time. Immutable.
  *
  * @param at the time, inclusive
- * @param maxAge the age beyond which an entity is omitted; null for the 24 hours that a level holds by default
+ * @param maxAge the age beyond which an entity is omitted; null for none
  * @param inside the only geofence whose visits the states will have; null for none
  */
 public record SnapshotSelection(

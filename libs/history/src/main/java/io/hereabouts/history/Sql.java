@@ -43,6 +43,11 @@ record Sql(Connection connection, Dialect dialect, BooleanSupplier isOverdue) {
         return "(" + String.join(", ", Collections.nCopies(count, "?")) + ")";
     }
 
+    /** Returns a table of placeholders with one column, such as {@code VALUES (?), (?)}. */
+    static String rows(int count) {
+        return "VALUES " + String.join(", ", Collections.nCopies(count, "(?)"));
+    }
+
     /** Runs a statement, and returns the number of rows that it has changed. */
     int update(String text, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(text)) {

@@ -143,7 +143,7 @@ final class SqliteDialect implements Dialect {
     public void createSegment(Sql sql, String table) throws SQLException {
         sql.update("CREATE TABLE " + table + " (entity text, time integer, hash integer, kafka_offset integer,"
                 + " arrived integer, lon real, lat real, replayed integer, topic text, payload text, raw_payload blob,"
-                + " shape integer, removed integer, UNIQUE (entity, time, hash))");
+                + " shape integer, UNIQUE (entity, time, hash))");
     }
 
     @Override

@@ -115,8 +115,8 @@ abstract class HistoryContract {
         deadLetters.clear();
         Recorder.deleteExpired(database, TimeRange.ALL.to());
         database.write(sql -> {
-            for (String table :
-                    List.of("recordings", "checkpoints", "gaps", "erasures", "visits", "moving_geofences")) {
+            for (String table : List.of(
+                    "recordings", "checkpoints", "gaps", "erasures", "removals", "visits", "moving_geofences")) {
                 sql.update("DELETE FROM " + table);
             }
         });
@@ -674,7 +674,7 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldUseAReplayInAPastStateOnlyIfNoLiveMessageIsRecentEnough() throws Exception {
+    void shouldUseAReplayInAPastStateOnlyForAnEntityWithoutLiveMessages() throws Exception {
         Instant later = NOON.plusSeconds(600);
         new Partition()
                 .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"live\":1}"))
@@ -682,9 +682,8 @@ abstract class HistoryContract {
                 .recordWith(FLEET);
 
         assertThat(valuesAt(later)).containsExactly("{\"live\":1}");
-        assertThat(stateAt(queries, later, Duration.ofSeconds(300), null).values())
-                .extracting(EntityState::getReplayed, state -> state.getFix().getLon())
-                .containsExactly(tuple(true, 2.0));
+        assertThat(stateAt(queries, later, Duration.ofSeconds(300), null)).isEmpty();
+        assertThat(valuesAt(day(1).plusSeconds(1))).containsExactly("{\"log\":1}");
     }
 
     @Test
@@ -701,18 +700,39 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldOmitAnEntityFromPastStatesWhileItsFeedHasRemovedIt() throws Exception {
+    void shouldForgetInPastStatesWhatTheTrackerHasForgotten() throws Exception {
+        Instant removed = NOON.plusSeconds(10);
+        Instant returned = NOON.plusSeconds(20);
         new Partition()
-                .add(NOON, VAN, fix("fleet/7", NOON, 1, "1"))
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"old\":1}"))
                 .add(NOON, "van/8", fix("fleet/8", NOON, 1, "1"))
-                .add(NOON.plusSeconds(10), VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
-                .add(NOON.plusSeconds(10), "van/8", fix(TrackerTopics.FORGET, NOON, 0, ""))
-                .add(NOON.plusSeconds(20), VAN, fix("fleet/7", NOON.plusSeconds(20), 2, "2"))
+                .add(NOON, "bus/1", fix("fleet/1", NOON, 1, "1"))
+                .add(removed, VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
+                .add(removed, new String(Keys.forgetPrefix(), UTF_8), fix(TrackerTopics.FORGET, NOON, 0, "bus/"))
+                .add(returned, VAN, fix("fleet/7", returned, 2, "{\"new\":1}"))
                 .recordWith(FLEET);
+        new Partition().add(NOON, VAN, alert("raised", "hot", NOON)).recordWith(ALL_EVENTS);
 
-        assertThat(stateAt(NOON.plusSeconds(9))).containsOnlyKeys(VAN, "van/8");
-        assertThat(stateAt(NOON.plusSeconds(10))).containsOnlyKeys("van/8");
-        assertThat(stateAt(NOON.plusSeconds(20))).containsOnlyKeys(VAN, "van/8");
+        assertThat(stateAt(removed.minusMillis(1))).containsOnlyKeys(VAN, "van/8", "bus/1");
+        assertThat(stateAt(removed.minusMillis(1)).get(VAN).getAlarms()).hasSize(1);
+        assertThat(stateAt(removed)).containsOnlyKeys("van/8");
+        assertThat(valuesAt(returned)).containsExactly("{\"new\":1}", "1");
+        assertThat(stateAt(returned).get(VAN).getAlarms()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepThePastPositionOfAParkedVanThatOnlySendsHeartbeats() throws Exception {
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "{}"));
+        for (int n = 1; n <= 9; n++) {
+            Publication heartbeat = fix("fleet/7", day(n), 0, "{}");
+            heartbeat.put("location", null);
+            log.add(day(n), VAN, heartbeat);
+        }
+        log.recordWith(FLEET);
+
+        assertThat(stateAt(day(3)).get(VAN).getFix().getTime()).isEqualTo(NOON.toEpochMilli());
+        assertThat(stateAt(queries, day(3), Duration.ofMinutes(15), null)).isEmpty();
+        assertThat(stateAt(day(9)).get(VAN).getFix()).isNull();
     }
 
     @Test
@@ -723,6 +743,7 @@ abstract class HistoryContract {
                 .add(NOON.plusSeconds(20), VAN, Publications.dated("fleet/7", NOON, 1, "1"))
                 .recordWith(FLEET);
 
+        assertThat(stateAt(NOON.plusSeconds(19))).isEmpty();
         assertThat(stateAt(NOON.plusSeconds(20))).containsOnlyKeys(VAN);
     }
 
@@ -797,7 +818,6 @@ abstract class HistoryContract {
         for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
             sql.update("DROP INDEX " + segment.table() + "_by_shape");
             sql.update("ALTER TABLE " + segment.table() + " DROP COLUMN shape");
-            sql.update("ALTER TABLE " + segment.table() + " DROP COLUMN removed");
         }
         sql.update("UPDATE segments SET has_shapes = false");
     }

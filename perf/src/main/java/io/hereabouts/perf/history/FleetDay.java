@@ -130,8 +130,7 @@ final class FleetDay {
                         topic,
                         payload,
                         "\\N",
-                        1,
-                        "\\N")
+                        1)
                 .map(String::valueOf)
                 .collect(Collectors.joining("\t", "", "\n"));
     }

@@ -23,7 +23,7 @@ const RECENT_MILLIS = 3_600_000;
 const REASONS = new Map(
     Object.entries({
         changed: 'the site or the rule has changed',
-        removed: 'the site or the rule was removed',
+        removed: 'the entity, the site or the rule was removed',
         stale: 'the other position is too old',
         left: 'has left the geofence',
         entered: 'has entered a geofence',

@@ -46,7 +46,10 @@ export const messageOf = (error) => (error instanceof Error ? error.message : St
 const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 
 /** @param {number | null | undefined} value */
-export const number = (value) => (value == null ? '–' : NUMBER.format(value));
+export function number(value) {
+    if (value == null) return '–';
+    return Math.abs(value) < 1e21 ? NUMBER.format(value) : value.toPrecision(3);
+}
 
 /**
  * @param {number | undefined} value

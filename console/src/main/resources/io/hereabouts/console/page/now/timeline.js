@@ -53,7 +53,7 @@ let isPresentKnown = false;
 /** Returns the past time that the page is to show, or null for the present. Only the Now view shows the past. */
 export function wantedTime() {
     const time = Date.parse(state.at);
-    return state.view === 'now' && session.permissions.readHistory && time > 0 ? time : null;
+    return state.view === 'now' && session.permissions.readHistory && time > 0 && time <= now() ? time : null;
 }
 
 const latestTime = () => now() - SKEW_MILLIS;

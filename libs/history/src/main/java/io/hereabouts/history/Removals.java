@@ -1,0 +1,62 @@
+package io.hereabouts.history;
+
+import com.google.common.collect.Comparators;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Records when the tracker has forgotten entities. A past state must not have the values and alarms from before that
+ * time, because the latest state did not have them either. Stateless.
+ */
+final class Removals {
+
+    private Removals() {}
+
+    static void insert(Sql sql, List<Change.Removal> removals) throws SQLException {
+        sql.batch(
+                "INSERT INTO removals VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                removals,
+                each -> List.of(each.entities().prefix(), each.entities().text(), each.arrived()));
+    }
+
+    /** Deletes some removals that are older than all that is kept. Returns false if there was none. */
+    static boolean deleteExpired(Sql sql, Instant now) throws SQLException {
+        Instant before = Recording.all(sql).stream()
+                .map(each -> each.keptSince(now))
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH);
+        return EventTables.delete(sql, "removals", "arrived < ?", before);
+    }
+
+    /** Returns the last removal up to a time, for those of the entities that have one. */
+    static Map<String, Instant> last(Sql sql, List<String> entities, Instant at) throws SQLException {
+        Map<String, Instant> last = new HashMap<>();
+        String ofEach =
+                """
+                (WITH listed (id) AS (%s) SELECT id,
+                    (SELECT max(arrived) FROM removals WHERE is_prefix = false AND entity = id AND arrived <= ?) AS arrived
+                FROM listed) found"""
+                        .formatted(Sql.rows(entities.size()));
+        List<Object> values = new ArrayList<>(entities);
+        values.add(at);
+        sql.scan(new Select("id, arrived", ofEach, values).where("arrived IS NOT NULL"), row -> {
+            last.put(row.getString(1), sql.time(row, 2));
+            return true;
+        });
+        Select prefixes = new Select("entity, max(arrived)", "removals").where("is_prefix = true AND arrived <= ?", at);
+        sql.scan(prefixes.then("GROUP BY entity"), row -> {
+            String prefix = row.getString(1);
+            Instant arrived = sql.time(row, 2);
+            entities.stream()
+                    .filter(id -> id.startsWith(prefix))
+                    .forEach(id -> last.merge(id, arrived, Comparators::max));
+            return true;
+        });
+        return last;
+    }
+}
