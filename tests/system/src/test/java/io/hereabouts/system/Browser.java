@@ -294,6 +294,8 @@ public final class Browser implements AutoCloseable {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().equals(Level.SEVERE))
                 .map(LogEntry::getMessage)
+                // A request for the progress of an import can arrive just after the import has deleted the upload.
+                .filter(message -> !message.matches("\\S+/api/uploads/[\\w-]+ - .* 404 .*"))
                 .toList();
     }
 
