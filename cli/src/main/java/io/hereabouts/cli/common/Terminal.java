@@ -5,8 +5,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import me.tongfei.progressbar.DelegatingProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarBuilder;
+import me.tongfei.progressbar.ProgressBarConsumer;
 import me.tongfei.progressbar.ProgressState;
 
 /** The interactive terminal of the process, for passwords, confirmations and progress bars. */
@@ -43,14 +43,7 @@ public final class Terminal {
         return builder.setUpdateIntervalMillis((int) LINE_INTERVAL.toMillis())
                 .continuousUpdate()
                 .setRenderer((state, width) -> line(state, unit, steps))
-                .setConsumer(new DelegatingProgressBarConsumer(
-                        line -> {
-                            if (!line.isEmpty()) {
-                                err.println(line);
-                                err.flush();
-                            }
-                        },
-                        Integer.MAX_VALUE));
+                .setConsumer(new Lines(err));
     }
 
     private static String line(ProgressState state, String unit, long steps) {
@@ -91,5 +84,29 @@ public final class Terminal {
     public boolean confirms(String question) {
         String answer = console.readLine("%s [y/N] ", question);
         return answer != null && answer.strip().equalsIgnoreCase("y");
+    }
+
+    /** Prints each state of a progress bar as a line of its own, to a file or a pipe. */
+    private record Lines(PrintWriter err) implements ProgressBarConsumer {
+
+        @Override
+        public int getMaxRenderedLength() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public void accept(String line) {
+            if (!line.isEmpty()) {
+                err.println(line);
+                err.flush();
+            }
+        }
+
+        /** Does nothing, because a printed line cannot be erased. The default would print a line full of spaces. */
+        @Override
+        public void clear() {}
+
+        @Override
+        public void close() {}
     }
 }
