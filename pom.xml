@@ -58,6 +58,7 @@
 
     <skipTests>false</skipTests>
     <skipITs>false</skipITs>
+    <class.archive.skip>${skipITs}</class.archive.skip>
     <!-- Only ./verify checks the format, because the first check of all files takes a minute. -->
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Only the profile "full" analyzes the tests, and runs the checks that Error Prone rates as warnings, because that
@@ -65,7 +66,7 @@
     <errorprone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(target/generated-.*|src/test)/.*</errorprone.scope>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
-    <!-- In the profile "full", JaCoCo sets this property to the option that loads its agent. -->
+    <!-- In the profile "long", JaCoCo sets this property to the option that loads its agent. -->
     <argLine/>
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
@@ -314,7 +315,7 @@
           <configuration>
             <groups>${unit.tags}</groups>
             <excludedGroups>${unit.excluded.tags}</excludedGroups>
-            <argLine>@{argLine} ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:+ExitOnOutOfMemoryError ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -338,7 +339,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
+            <argLine>@{argLine} -XX:+ExitOnOutOfMemoryError ${test.locale} -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} ${test.jvm.args}</argLine>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -566,46 +567,13 @@
       </build>
     </profile>
     <profile>
-      <!-- ./verify full uses this profile. It runs all tests that need no Docker or Helm, and measures coverage. -->
+      <!-- ./verify full uses this profile, and selects the tags of the integration tests that CI leaves out. -->
       <id>full</id>
       <properties>
-        <unit.tags/>
-        <unit.excluded.tags/>
-        <it.tags/>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
         <errorprone.scope>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*</errorprone.scope>
-        <test.jvm.args>-Xmx2g -Dhereabouts.webhook.outage-seconds=300
-          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.jacoco</groupId>
-            <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>prepare-agent</goal>
-                </goals>
-              </execution>
-              <execution>
-                <id>report</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>report</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <includes>
-                <include>io/hereabouts/**</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- Collects the licenses and notices of all dependencies in target/licenses. A module that ships its
@@ -702,6 +670,8 @@
       <properties>
         <it.tags/>
         <it.excluded.tags/>
+        <!-- Archiving the classes takes longer than it saves in a few tests. -->
+        <class.archive.skip>true</class.archive.skip>
       </properties>
     </profile>
     <profile>
@@ -732,8 +702,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the tests with much larger workloads, for example with hundreds of killed processes instead of ten. This
-           takes several hours. -->
+      <!-- Runs the tests with much larger workloads, for example with hundreds of killed processes instead of ten, and
+           measures their coverage. This takes several hours. -->
       <id>long</id>
       <properties>
         <unit.tags/>
@@ -752,6 +722,34 @@
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <includes>
+                <include>io/hereabouts/**</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Checks the source format, but only on JDK 17, because a release of the formatter supports only a limited

@@ -1,4 +1,4 @@
-# Runs the full tier every night, and before each release.
+# Runs the tests that CI leaves out every night, and before each release.
 name: full
 
 on:
@@ -13,7 +13,11 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [chaos, slow, release]
     container:
       image: debian:bookworm
       # The chaos tests create network namespaces and mount small file systems.
@@ -30,13 +34,12 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - run: ./verify full
+      - run: ./verify full ${{ matrix.part }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-and-coverage
+          name: logs-full-${{ matrix.part }}
           path: |
             target/verify
             */target/*-reports
             */*/target/*-reports
-            tests/system/target/site/jacoco-aggregate

@@ -171,6 +171,23 @@
                 </configuration>
               </execution>
               <execution>
+                <!-- All processes that the tests start with the launcher share this archive, and so start faster. -->
+                <id>class-archive</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${class.archive.skip}</skip>
+                  <executable>${maven.multiModuleProjectDirectory}/cli/target/hereabouts/bin/hereabouts</executable>
+                  <commandlineArgs>--archive-classes</commandlineArgs>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                    <JDK_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</JDK_JAVA_OPTIONS>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+              <execution>
                 <!-- Copies the jars of Kafka 3.9 to target/kafka-3, for RestrictedKafkaIT. -->
                 <id>kafka-3</id>
                 <phase>pre-integration-test</phase>
@@ -191,35 +208,6 @@
                     <argument>dependency:copy-dependencies</argument>
                   </arguments>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
-      <id>full</id>
-      <dependencies>
-        <dependency>
-          <!-- This module waits for perf, whose chaos tests and benchmarks need the machine to themselves. -->
-          <groupId>io.hereabouts</groupId>
-          <artifactId>hereabouts-perf</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.jacoco</groupId>
-            <artifactId>jacoco-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>aggregate</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>report-aggregate</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>
@@ -250,14 +238,24 @@
       <properties>
         <test.compiler.level>4</test.compiler.level>
       </properties>
-      <dependencies>
-        <dependency>
-          <!-- As in the profile "full", this module waits for perf. -->
-          <groupId>io.hereabouts</groupId>
-          <artifactId>hereabouts-perf</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
+      <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>aggregate</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
