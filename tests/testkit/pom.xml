@@ -70,11 +70,21 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- PublishedData skips a test by throwing an exception of this library. In tests, JUnit supplies it. -->
+    <!-- SharedStack is an extension of JUnit, and PublishedData skips tests. -->
     <dependency>
-      <groupId>org.opentest4j</groupId>
-      <artifactId>opentest4j</artifactId>
-      <version>1.3.0</version>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- A module whose tests use TestStack must have these two dependencies itself. -->
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- A module that uses AsyncApi declares this library too. -->
@@ -116,7 +126,7 @@
                   <async>true</async>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>-Xmx2g -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} -classpath %classpath
+                  <commandlineArgs>-Xmx2g -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} -classpath %classpath
                     io.hereabouts.testkit.services.SharedServices "${hereabouts.test.services}"</commandlineArgs>
                 </configuration>
               </execution>

@@ -12,9 +12,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
-import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.data.StationStatus;
 import io.hereabouts.testkit.postgis.TestPostgis;
-import io.hereabouts.testkit.process.Command;
 import io.hereabouts.world.postgis.PostgisConnection;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,14 +85,24 @@ class PostgisHistoryIT extends HistoryContract {
         assertThat(large.sql("SELECT count(*) FROM history_data.removals")).isEqualTo("0");
     }
 
-    /** A message has only the counts that have changed, so many messages have the docks but not the bikes. */
     @Test
-    void shouldGiveTheMeanBikesOfEachStationInOsloFromItsChangesAlone() throws Exception {
-        Path file = PublishedData.require("feeds").resolve("feeds/oslo-station-status-2023-08-11.ndjson.xz");
+    void shouldGiveTheMeanBikesOfEachStationFromItsChangesAlone() throws Exception {
+        assertMeansOfADay(StationStatus.generate(7, 20, 60), 20);
+    }
+
+    @Test
+    void shouldGiveTheMeanBikesOfEachStationInOslo() throws Exception {
+        assertMeansOfADay(StationStatus.ofOslo(), 260);
+
+        assertThat(Integer.parseInt(postgis.sql("SELECT count(*) FROM history.messages")))
+                .isBetween(6_000, 6_300);
+    }
+
+    /** A message has only the counts that have changed, so many messages have the docks but not the bikes. */
+    private void assertMeansOfADay(List<String> answers, int minStations) throws Exception {
         List<JsonNode> feed = new ObjectMapper()
                 .readerFor(JsonNode.class)
-                .<JsonNode>readValues(
-                        Command.run(List.of("xz", "-dc", file.toString())).requireSuccess())
+                .<JsonNode>readValues(String.join("\n", answers))
                 .readAll();
         List<Instant> times = feed.stream()
                 .map(answer -> Instant.ofEpochSecond(answer.path("last_updated").asLong()))
@@ -133,9 +142,7 @@ class PostgisHistoryIT extends HistoryContract {
         }
         log.recordWith(FLEET);
 
-        assertThat(seconds).hasSizeGreaterThan(260);
-        assertThat(Integer.parseInt(postgis.sql("SELECT count(*) FROM history.messages")))
-                .isBetween(6_000, 6_300);
+        assertThat(seconds).hasSizeGreaterThanOrEqualTo(minStations);
         TimeRange day = new TimeRange(times.get(0), times.get(times.size() - 1));
         for (Map.Entry<String, Double> station : seconds.entrySet()) {
             Series series = new HistoryQueries(database)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.perf.Benchmarks;
 import io.hereabouts.perf.harness.Invariant;
 import io.hereabouts.perf.harness.Measurement;
@@ -13,9 +12,8 @@ import io.hereabouts.perf.harness.Result;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
-import java.nio.file.Files;
+import io.hereabouts.testkit.process.Launcher;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -145,15 +143,8 @@ class BenchmarksIT {
     }
 
     @Test
-    void shouldMeasureTheStartOfUp(@TempDir Path directory) throws Exception {
-        Path launcher = Files.writeString(
-                directory.resolve("hereabouts"),
-                "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
-                        .formatted(
-                                System.getProperty("java.home"),
-                                System.getProperty("java.class.path"),
-                                Hereabouts.class.getName()));
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    void shouldMeasureTheStartOfUp() throws Exception {
+        Path launcher = Launcher.home().resolve("bin/hereabouts");
 
         Result result = Benchmarks.run("e2e start --rounds 1 --seconds 1 --warm-up 1 --settle 0 --command " + launcher);
 

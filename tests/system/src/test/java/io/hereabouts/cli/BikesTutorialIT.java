@@ -3,6 +3,7 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.system.Browser;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +28,6 @@ class BikesTutorialIT {
     private static final String YELLOW_AREA = "#f4e29e";
     private static final String VIOLET_AREA = "#b7abde";
     private static final Pattern CONSOLE_LINK = Pattern.compile("console at <(.*?)>");
-    private static final String LAUNCHER = "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -Xmx1g -XX:TieredStopAtLevel=1 "
-            + "-Dlogback.configurationFile=hereabouts-logback.xml " + Hereabouts.class.getName() + " \"$@\"\n";
 
     private final String feedPort = String.valueOf(Ports.free());
     private final String consolePort = String.valueOf(Ports.free());
@@ -45,8 +44,8 @@ class BikesTutorialIT {
                 .flatMap(block -> block.group(1).lines().toList())
                 .hasSizeBetween(1, 5);
         Map<String, String> environment = Map.of(
-                "CLASSPATH",
-                System.getProperty("java.class.path"),
+                "HEREABOUTS_JAVA_OPTS",
+                Launcher.JAVA_OPTIONS,
                 "HEREABOUTS_KAFKA_PORT",
                 String.valueOf(Ports.free()),
                 "HEREABOUTS_CONSOLE_PORT",
@@ -74,10 +73,9 @@ class BikesTutorialIT {
         assertThat(checkout.resolve("data")).isEmptyDirectory();
     }
 
-    /** Fills the checkout with a launcher, the page and its examples. Returns the page. */
+    /** Fills the checkout with the launcher, the page and its examples. Returns the page. */
     private String install() throws IOException {
-        Path launcher = Files.writeString(checkout.resolve("hereabouts"), LAUNCHER);
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        Launcher.linkInto(checkout);
         List<Path> examples;
         try (Stream<Path> files = Files.list(ROOT.resolve(EXAMPLES))) {
             examples = files.toList();

@@ -19,7 +19,7 @@ import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.HaProxy;
 import io.hereabouts.testkit.process.Http;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -170,13 +170,14 @@ class ComposeIT {
                     OneStationFeed.KEY,
                     "FEED_OPTIONS",
                     "--header-file=headers.txt");
-            String command = interpolate(command("feed"), variables);
+            List<String> command =
+                    List.of(interpolate(command("feed"), variables).split(" ", -1));
 
-            try (ChildProcess source = Jvm.of("feed", Hereabouts.class)
-                    .small(256)
+            try (ChildProcess source = Launcher.command(
+                            command.get(0), command.subList(1, command.size()).toArray())
+                    .heap(256)
                     .environment(environment("feed", variables))
                     .workingDirectory(feeds)
-                    .arguments((Object[]) command.split(" ", -1))
                     .arguments(options(addresses).toArray())
                     .start()) {
                 awaitOutput(source, "listed 1");
@@ -332,11 +333,9 @@ class ComposeIT {
     private ChildProcess edge(String container, Map<String, ?> overrides) throws IOException {
         Map<String, Object> settings = new HashMap<>(addresses);
         settings.putAll(overrides);
-        return Jvm.of(container, Hereabouts.class)
-                .small(256)
+        return Launcher.command(command("edge"))
                 .wrapper(entrypoint(container))
                 .workingDirectory(volume)
-                .arguments(command("edge"))
                 .arguments(options(settings).toArray())
                 .start();
     }

@@ -413,7 +413,7 @@ class ConnectIT {
     }
 
     /** Starts a sink for {@code <level>/#} in the neighborhood that contains detector d1 but not d2. */
-    private ChildProcess sink(String level, String... more) {
+    private ChildProcess sink(String level, String... more) throws InterruptedException {
         return stack.start(Stream.concat(
                         Stream.of("sink", "-t", level + "/#", "--neighborhood", stack.path("near.json")),
                         Stream.of(more))

@@ -14,7 +14,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,8 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -46,8 +45,6 @@ import org.apache.kafka.common.TopicPartition;
 final class ConnectStack implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    private static final Pattern READY = Pattern.compile("(?m)^\\w+ ready: .*http://127.0.0.1:(\\d+)$");
 
     private final Started started = new Started();
     private final Started processes = new Started();
@@ -102,32 +99,24 @@ final class ConnectStack implements AutoCloseable {
     }
 
     /** Starts a sink or a source, and waits until it is ready. */
-    ChildProcess start(String... args) {
-        return ready(Jvm.of(args[0], Hereabouts.class)
-                .small(256)
-                .arguments((Object[]) args)
-                .arguments(connection(args).toArray())
-                .start());
+    ChildProcess start(String... args) throws InterruptedException {
+        return processes
+                .add(Launcher.command(args[0], Stream.of(args).skip(1).toArray())
+                        .heap(256)
+                        .arguments(connection(args).toArray())
+                        .start())
+                .awaitReady();
     }
 
-    ChildProcess restart(ChildProcess ended) {
-        return ready(ended.restart());
+    ChildProcess restart(ChildProcess ended) throws InterruptedException {
+        return processes.add(ended.restart()).awaitReady();
     }
 
-    private ChildProcess ready(ChildProcess process) {
-        processes.add(process);
-        await().atMost(TIMEOUT).until(() -> READY.matcher(process.output()).find() || !process.isAlive());
-        assertThat(process.output()).containsPattern(READY);
-        return process;
+    static Http http(ChildProcess process) throws InterruptedException {
+        return new Http(process.port("http"));
     }
 
-    static Http http(ChildProcess process) {
-        Matcher ready = READY.matcher(process.output());
-        assertThat(ready.find()).isTrue();
-        return new Http(Integer.parseInt(ready.group(1)));
-    }
-
-    static void awaitMetric(ChildProcess process, String name, double value) {
+    static void awaitMetric(ChildProcess process, String name, double value) throws InterruptedException {
         Http http = http(process);
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(http.metrics()).containsEntry(name, value));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.Socket;
@@ -31,9 +32,6 @@ class ContainerIT {
     /** A server that listens only on 127.0.0.1 does not answer at this address, as at that of a container. */
     private static final String OTHER_ADDRESS = "127.0.0.2";
 
-    private static final String JAVA =
-            "exec \"$JAVA_HOME/bin/java\" -Xmx1g -XX:TieredStopAtLevel=1 " + Hereabouts.class.getName() + " \"$@\"";
-
     @TempDir
     private Path image;
 
@@ -44,7 +42,7 @@ class ContainerIT {
         int console = Ports.free();
         int http = Ports.free();
         Map<String, String> environment = new HashMap<>(Map.of(
-                "CLASSPATH", System.getProperty("java.class.path"),
+                "HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS,
                 "HEREABOUTS_MQTT_PORT", String.valueOf(mqtt),
                 "HEREABOUTS_CONSOLE_PORT", String.valueOf(console),
                 "HEREABOUTS_HTTP_PORT", String.valueOf(http),
@@ -53,7 +51,7 @@ class ContainerIT {
             // Even in a container, the demo must not use the Kafka of a real system.
             environment.put("HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:1");
         }
-        install(JAVA);
+        Launcher.linkInto(installEntrypoint());
 
         try (ShellCommand container = new ShellCommand("./entrypoint " + command, image, environment)) {
             await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(container.output())
@@ -67,7 +65,10 @@ class ContainerIT {
 
     @Test
     void shouldKeepTheDefaultsOfOtherCommandsAndTheUsersAddresses() throws Exception {
-        install("echo \"$* mqtt=$HEREABOUTS_MQTT_HOST console=$HEREABOUTS_CONSOLE_HOST\"");
+        Path command = Files.writeString(
+                installEntrypoint().resolve("hereabouts"),
+                "#!/bin/sh\necho \"$* mqtt=$HEREABOUTS_MQTT_HOST console=$HEREABOUTS_CONSOLE_HOST\"\n");
+        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
 
         String output = ShellCommand.run(
                 "./entrypoint edge; ./entrypoint console; HEREABOUTS_CONSOLE_HOST=127.0.0.1 ./entrypoint up --help",
@@ -103,14 +104,12 @@ class ContainerIT {
                 .toList();
     }
 
-    /** Arranges the files as in the image, with a shell script as the hereabouts command. */
-    private void install(String script) throws IOException {
+    /** Places the entry point as in the image, and returns the directory in which it expects the launcher. */
+    private Path installEntrypoint() throws IOException {
         Files.copy(
                 ROOT.resolve("deploy/docker/entrypoint"),
                 image.resolve("entrypoint"),
                 StandardCopyOption.COPY_ATTRIBUTES);
-        Path command = Files.createDirectory(image.resolve("bin")).resolve("hereabouts");
-        Files.writeString(command, "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
+        return Files.createDirectory(image.resolve("bin"));
     }
 }

@@ -9,12 +9,14 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,16 +35,10 @@ class FullHeapIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shouldStartWithAllThatItHasAcceptedAndLetAnOperatorDeleteSessions(@TempDir Path data) throws Exception {
-        Jvm up = Jvm.of("up", Hereabouts.class)
-                .small(192)
-                // The budgets must fit under the collector that the launcher selects.
-                .options(List.of("-XX:-UseSerialGC", "-XX:+UseG1GC"))
-                .options(List.of("-XX:+ExitOnOutOfMemoryError", "-Dlogback.configurationFile=hereabouts-logback.xml"))
-                .arguments("up", "--set", "data=" + data, "--set", "mqtt.port=" + mqtt, "--set", "http.port=" + http)
-                .arguments("--set", "kafka.port=" + Ports.free(), "--set", "console.port=" + Ports.free());
+        Jvm up = Launcher.up(data).heap(192).settings(Map.of("mqtt.port", mqtt, "http.port", http));
         int sessions = 0;
         try (ChildProcess first = up.start()) {
-            awaitStart(first);
+            first.awaitReady();
             for (int added = AT_ONCE; added == AT_ONCE; sessions += added) {
                 added = leaveSessions(sessions);
             }
@@ -56,7 +52,7 @@ class FullHeapIT {
 
         try (ChildProcess second = up.start();
                 MqttTestClient device = MqttTestClient.create(mqtt, "lamp-7")) {
-            awaitStart(second);
+            second.awaitReady();
             assertThat(device.resumeSession(3_600)).isTrue();
             await().atMost(Duration.ofMinutes(2)).until(() -> device.payloads().contains("queued"));
             assertThat(leaveSessions(sessions + AT_ONCE)).isZero();
@@ -70,11 +66,6 @@ class FullHeapIT {
             assertThat(prune("--offline-for", "0s", "--json").out()).contains(String.valueOf(sessions - 2));
             assertThat(leaveSessions(sessions + AT_ONCE)).isEqualTo(AT_ONCE);
         }
-    }
-
-    private static void awaitStart(ChildProcess up) {
-        await().atMost(Duration.ofMinutes(4)).until(() -> up.output().contains("console: http") || !up.isAlive());
-        assertThat(up.isAlive()).as(up.output()).isTrue();
     }
 
     /** Connects devices that each leave a session with a subscription and a delayed will. Returns how many fit. */

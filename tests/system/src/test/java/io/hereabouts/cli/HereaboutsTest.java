@@ -3,8 +3,6 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.testkit.process.Background;
-import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.Jvm;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -16,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -181,41 +178,6 @@ class HereaboutsTest {
         assertThat(out.toString().lines()).last().isEqualTo("1 good, 1 bad");
         assertThat(run("world", "validate", file.toString(), "--id", "none")).isEqualTo(1);
         assertThat(out.toString().lines()).last().isEqualTo("0 good, 2 bad");
-    }
-
-    @Test
-    void shouldPrintUtf8WithoutALocale(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("roads.csv"), "id,lon,lat,is\na,1,2,stra\u00dfe\n");
-        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
-                .wrapper(List.of("env", "LC_ALL=C"))
-                .arguments(
-                        "world",
-                        "import",
-                        "--dry-run",
-                        "--id=id",
-                        "--lon=lon",
-                        "--lat=lat",
-                        "--category-property=is",
-                        file)
-                .start()) {
-            assertThat(process.awaitExit(Duration.ofMinutes(2))).isZero();
-            assertThat(process.output()).contains("1  stra\u00dfe");
-        }
-    }
-
-    @Test
-    void shouldNameTheFormatAndWhatToInstallWithoutGdal(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("roads.gpkg"), "SQLite format 3");
-        try (ChildProcess process = Jvm.of("import", Hereabouts.class)
-                .wrapper(List.of("env", "PATH=" + directory))
-                .arguments("world", "import", "--dry-run", "--category=k", file)
-                .start()) {
-            assertThat(process.awaitExit(Duration.ofMinutes(2))).isEqualTo(2);
-            assertThat(process.output().lines())
-                    .singleElement()
-                    .asString()
-                    .contains("roads.gpkg is a GeoPackage", "ogr2ogr", "apt install gdal-bin");
-        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -36,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class HostIT {
 
-    private static final Path HOME =
-            Path.of("../../cli/target/hereabouts").toAbsolutePath().normalize();
+    private static final Path HOME = Launcher.home();
 
     @TempDir
     Path directory;
@@ -135,7 +135,7 @@ class HostIT {
                         "SCRIPT",
                         HOME + "/bin/hereabouts",
                         "HEREABOUTS_JAVA_OPTS",
-                        "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary));
+                        Launcher.JAVA_OPTIONS + " -Djava.io.tmpdir=" + temporary));
     }
 
     private static void awaitConsole(ShellCommand command) {

@@ -2,7 +2,7 @@ package io.hereabouts.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,10 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Runs the container of a rendered pod template as a local process, with the arguments, variables and files that a
@@ -98,25 +99,19 @@ final class LocalPod {
 
     /** Starts a {@code hereabouts} command in the container's environment, as {@code kubectl exec} does. */
     ChildProcess exec(String... arguments) {
-        List<String> environment = new ArrayList<>(List.of("env"));
-        List<String> options = new ArrayList<>(List.of("-Djava.io.tmpdir=" + root.resolve("tmp")));
+        Map<String, String> environment = new HashMap<>();
         for (JsonNode variable : container.path("env")) {
             String value = variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name")
                     ? name
                     : localize(variable.required("value").textValue());
-            environment.add(variable.path("name").asText() + "=" + value);
-            if (variable.path("name").asText().equals("HEREABOUTS_JAVA_OPTS")) {
-                options.addAll(List.of(value.split(" ", -1)));
-            }
+            environment.put(variable.path("name").asText(), value);
         }
-        return Jvm.of(name, Hereabouts.class)
-                .small(256)
-                .options(options)
+        return Launcher.command(arguments[0], Stream.of(arguments).skip(1).toArray())
+                .options(List.of("-Djava.io.tmpdir=" + root.resolve("tmp")))
                 .withoutEnvironment(variable -> variable.startsWith("HEREABOUTS_"))
                 .environment(secretVariables)
-                .wrapper(environment)
+                .environment(environment)
                 .workingDirectory(root.resolve("var/lib/hereabouts"))
-                .arguments((Object[]) arguments)
                 .start();
     }
 

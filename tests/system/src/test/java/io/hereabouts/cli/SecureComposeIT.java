@@ -16,7 +16,7 @@ import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Http;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -91,12 +91,8 @@ class SecureComposeIT {
         startHaproxy();
 
         settings.put("console.port", String.valueOf(backends.get("8080")));
-        List<String> env = new ArrayList<>(List.of("env"));
-        environment("console").forEach((name, value) -> env.add(name + "=" + value));
-        console = started.add(Jvm.of("console", Hereabouts.class)
-                .small(256)
-                .wrapper(env)
-                .arguments("console")
+        console = started.add(Launcher.command("console")
+                .environment(environment("console"))
                 .arguments((Object[]) options(settings))
                 .start());
 

@@ -14,6 +14,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +46,7 @@ class UpgradeIT {
     /** The commit of that release. */
     private static final String OLD_COMMIT = "83847971278485ece75bf0f22392a297306226f4";
 
-    private static final Path OLD_JARS =
+    private static final Path OLD_INSTALLATION =
             Path.of("target", "hereabouts-" + OLD_VERSION).toAbsolutePath();
     private static final Path ROOT = Path.of("../..").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -58,6 +60,9 @@ class UpgradeIT {
     private final int mqttPort = Ports.free();
     private final int consolePort = Ports.free();
     private final int fieldPort = Ports.free();
+
+    /** The installation whose launcher is on the path. */
+    private Path installation = OLD_INSTALLATION;
 
     /** Whether the system has a security file, so that clients and commands must log in. */
     private boolean secured;
@@ -74,19 +79,19 @@ class UpgradeIT {
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void buildOldVersion(@TempDir Path sources) throws Exception {
-        if (!Files.exists(OLD_JARS)) {
+        if (!Files.exists(OLD_INSTALLATION)) {
             ShellCommand.run(
                     """
                     set -e
                     git -c safe.directory='*' -C "$ROOT" archive "$COMMIT" | tar -x \\
                         || { echo "This test needs the Git history; run 'git fetch --unshallow'"; exit 1; }
                     mvn -B -q -Dquick -pl cli -am package
-                    rm -rf "$JARS.part"
-                    mv cli/target/quick/hereabouts/lib "$JARS.part"
-                    mv "$JARS.part" "$JARS"
+                    rm -rf "$TARGET.part"
+                    mv cli/target/quick/hereabouts "$TARGET.part"
+                    mv "$TARGET.part" "$TARGET"
                     """,
                     sources,
-                    Map.of("ROOT", ROOT.toString(), "COMMIT", OLD_COMMIT, "JARS", OLD_JARS.toString()));
+                    Map.of("ROOT", ROOT.toString(), "COMMIT", OLD_COMMIT, "TARGET", OLD_INSTALLATION.toString()));
         }
     }
 
@@ -142,7 +147,6 @@ class UpgradeIT {
 
     private void runOldVersion(String storageSettings) throws Exception {
         writeOldConfiguration(storageSettings);
-        install(OLD_JARS + "/*");
         assertThat(ShellCommand.run("hereabouts --version", home, environment()))
                 .contains("hereabouts " + OLD_VERSION);
         if (secured) {
@@ -157,7 +161,7 @@ class UpgradeIT {
 
     /** Installs this version, follows a section of the guide, and runs the check while its servers still run. */
     private void upgrade(String heading, Executable check) throws Throwable {
-        install(System.getProperty("java.class.path"));
+        installation = Launcher.home();
         Files.writeString(home.resolve("steps.md"), section("Stop and back up") + section(heading) + "## End");
         try (Walkthrough reader = new Walkthrough(home, "steps.md", environment())) {
             reader.followUntil("## End");
@@ -424,24 +428,16 @@ class UpgradeIT {
         return new ObjectMapper().readTree(response.body());
     }
 
-    /** Puts the command {@code hereabouts} on the path. */
-    private void install(String classPath) throws IOException {
-        Path script = Files.writeString(
-                home.resolve("hereabouts"),
-                """
-                #!/bin/sh
-                exec "$JAVA_HOME/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \\
-                    -Dlogback.configurationFile=hereabouts-logback.xml -cp '%s' %s "$@"
-                """
-                        .formatted(classPath, Hereabouts.class.getName()));
-        assertThat(script.toFile().setExecutable(true)).isTrue();
-    }
-
     private Map<String, String> environment() {
-        String path = home + ":" + System.getenv("PATH");
-        return secured
-                ? Map.of("PATH", path, "HEREABOUTS_MQTT_USERNAME", "ann", "HEREABOUTS_MQTT_PASSWORD", "secret")
-                : Map.of("PATH", path);
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "PATH",
+                installation.resolve("bin") + ":" + System.getenv("PATH"),
+                "HEREABOUTS_JAVA_OPTS",
+                Launcher.JAVA_OPTIONS));
+        if (secured) {
+            environment.putAll(Map.of("HEREABOUTS_MQTT_USERNAME", "ann", "HEREABOUTS_MQTT_PASSWORD", "secret"));
+        }
+        return environment;
     }
 
     private static String section(String heading) throws IOException {

@@ -109,7 +109,7 @@ class AggregatesIT {
         subscribe("office", results);
         gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
         victim = cluster.add(cluster.jvm("tracker")
-                .arguments("data=" + directory.resolve("victim"))
+                .settings(Map.of("data", directory.resolve("victim")))
                 .start());
         victim.awaitReady();
         stack.startTracker(cluster.meters);

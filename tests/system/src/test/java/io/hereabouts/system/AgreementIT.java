@@ -73,7 +73,7 @@ class AgreementIT implements Agreement.Api {
         office.subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
         replay = cluster.add(MqttTestClient.connected(stack.mqttPort(), "replay"));
         victim = cluster.add(cluster.jvm("tracker")
-                .arguments("data=" + directory.resolve("victim"))
+                .settings(Map.of("data", directory.resolve("victim")))
                 .start());
         api = new ApiClient(stack.startConsole(cluster.meters).url(), "Content-Type", "application/json");
         victim.awaitReady();

@@ -5,13 +5,12 @@ import static com.hivemq.client.mqtt.datatypes.MqttQos.EXACTLY_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
-import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.WallClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -55,8 +53,8 @@ class ClockStepIT {
     void shouldLoseNeitherMessagesNorEventsWhenTheClockStepsAhead(@TempDir Path directory) throws Exception {
         WallClock clock = new WallClock(directory);
         try (ChildProcess up = up(directory, clock).start();
-                MqttTestClient van = MqttTestClient.connected(awaitPort(up, "MQTT on"), "van");
-                MqttTestClient office = MqttTestClient.connected(awaitPort(up, "MQTT on"), "office")) {
+                MqttTestClient van = MqttTestClient.connected(up.port("mqtt"), "van");
+                MqttTestClient office = MqttTestClient.connected(up.port("mqtt"), "office")) {
             van.subscribe("cargo", EXACTLY_ONCE);
             office.subscribe("$hereabouts/events/hot/raised", AT_LEAST_ONCE);
             List<String> sent = new ArrayList<>();
@@ -84,20 +82,15 @@ class ClockStepIT {
     private static Jvm up(Path directory, WallClock clock) throws IOException {
         Path rules = Files.writeString(
                 directory.resolve("rules.yaml"), "alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}");
-        Jvm up = Jvm.of("up", Hereabouts.class)
-                .small(1_024)
+        return Launcher.up(directory.resolve("data"))
                 .environment(clock.environment())
-                .arguments("up", "--set=topics.partitions=1", "--set=rules.file=" + rules)
-                .arguments("--set=data=" + directory.resolve("data"));
-        List.of("kafka", "mqtt", "http", "console")
-                .forEach(name -> up.arguments("--set=" + name + ".port=" + Ports.free()));
-        return up;
+                .settings(Map.of("topics.partitions", 1, "rules.file", rules));
     }
 
-    private static void assertEventAndState(ChildProcess up, int celsius, String event) {
-        Http console = new Http(awaitPort(up, "console:"));
-        Http operations = new Http(awaitPort(up, "health on"));
-        try (MqttTestClient van = MqttTestClient.connected(awaitPort(up, "MQTT on"), "van")) {
+    private static void assertEventAndState(ChildProcess up, int celsius, String event) throws InterruptedException {
+        Http console = new Http(up.port("console"));
+        Http operations = new Http(up.port("http"));
+        try (MqttTestClient van = MqttTestClient.connected(up.port("mqtt"), "van")) {
             van.subscribe("$hereabouts/events/hot/" + event, AT_LEAST_ONCE);
             van.publish("cargo", AT_LEAST_ONCE, "{\"celsius\":" + celsius + "}", "entity", "van7");
 
@@ -107,13 +100,5 @@ class ClockStepIT {
                 assertThat(operations.status("/health/ready")).isEqualTo(200);
             });
         }
-    }
-
-    private static int awaitPort(ChildProcess up, String label) {
-        Pattern address = Pattern.compile(label + " \\S+:(\\d+)");
-        return Integer.parseInt(await().atMost(TIMEOUT)
-                .failFast(() -> assertThat(up.isAlive()).as(up.output()).isTrue())
-                .until(() -> address.matcher(up.output()), Matcher::find)
-                .group(1));
     }
 }

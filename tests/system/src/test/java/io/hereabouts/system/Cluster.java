@@ -12,7 +12,8 @@ import io.hereabouts.router.Router;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -21,12 +22,17 @@ import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.ParentProcess;
+import io.hereabouts.testkit.stack.TestStack;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,21 +42,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The Kafka topics of one test, and the components that the test starts on them: in this process, which is cheaper, or
+ * The Kafka topics of a stack, and the components that tests start on them: in this process, which is cheaper, or
  * in child processes, which can be killed. {@link #close} stops the components in the reverse order of their start.
  */
-class Cluster implements AutoCloseable {
+class Cluster extends TestStack {
 
     static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
-
-    /** The metrics of all components in this process. */
-    final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
     final KafkaConnection kafka;
     final TopicCatalogue topics;
 
-    private final Started started = new Started();
-    private final Path directory;
+    final Path directory;
 
     /** Creates the Kafka topics with three partitions on the shared Kafka. */
     Cluster(Path directory) throws Exception {
@@ -67,11 +69,12 @@ class Cluster implements AutoCloseable {
                 directory,
                 shared.bootstrapServers(),
                 new TopicCatalogue(shared.prefix(), partitions, (short) 1, Duration.ofDays(1)));
-        started.add(shared);
+        add(shared);
     }
 
     /** Creates the Kafka topics on a Kafka that the test has started itself. */
     Cluster(Path directory, String bootstrapServers, TopicCatalogue topics) throws Exception {
+        super(bootstrapServers, topics.retained());
         this.directory = directory;
         this.kafka = new KafkaConnection(bootstrapServers, TestKafka.CLIENT_SETTINGS);
         this.topics = topics;
@@ -88,11 +91,6 @@ class Cluster implements AutoCloseable {
 
     static String neighbor() {
         return "zone/" + (Integer.parseInt(CITY.centralZone().substring("zone/".length())) + 1);
-    }
-
-    /** Registers a resource to be closed with this cluster, and returns it. */
-    final <T extends AutoCloseable> T add(T resource) {
-        return started.add(resource);
     }
 
     /** Returns a new world model in memory with the entities of the city. */
@@ -143,6 +141,37 @@ class Cluster implements AutoCloseable {
         return add(EmbeddedStack.launch(settings(settings), meters, world));
     }
 
+    /**
+     * Starts what {@link #startStack} starts, together with the HTTP server for its metrics, health checks and
+     * administration. A console needs that server to list and disconnect clients.
+     */
+    final ServedStack startServedStack(List<PhysicalEntity> world, String... settings) throws Exception {
+        StackSettings all = settings(settings);
+        ProcessHealth health = EmbeddedStack.health();
+        OpsEndpoint endpoint = add(OpsEndpoint.open(Settings.opsAddress(all), health));
+        MeterRegistry both = new CompositeMeterRegistry(Clock.SYSTEM, List.of(endpoint.metrics(), meters));
+        EmbeddedStack stack = add(EmbeddedStack.launch(all, both, world, health, line -> {}));
+        stack.serve(endpoint);
+        return new ServedStack(stack, endpoint.port(), both);
+    }
+
+    /**
+     * The result of {@link #startServedStack}.
+     *
+     * @param metrics the registry for further components, which both the HTTP server and {@link #count} then see
+     */
+    record ServedStack(EmbeddedStack stack, int httpPort, MeterRegistry metrics) {}
+
+    /**
+     * Writes a security file, and returns the setting that names it.
+     *
+     * @param yaml the file's content, in which {@code %1$s} stands for the hash of the password {@code secret}
+     */
+    final String secure(String yaml) throws IOException {
+        return "security.file="
+                + Files.writeString(directory.resolve("security.yaml"), yaml.formatted(Passwords.cheapHash("secret")));
+    }
+
     /** Stores a document of rules, and returns when all running edges and trackers use it. */
     final void applyRules(String yaml) throws Exception {
         Wiring.of(settings()).applyRules(yaml);
@@ -151,13 +180,13 @@ class Cluster implements AutoCloseable {
     /** Starts an edge in a child process, and does not wait until it is ready. */
     final ChildProcess startEdgeProcess(String id, String... settings) {
         return add(jvm("edge", settings)
-                .arguments("edge.id=" + id, "data=" + directory.resolve(id))
+                .settings(Map.of("edge.id", id, "data", directory.resolve(id)))
                 .start());
     }
 
-    /** Returns a JVM that runs a component, such as {@code tracker}, with the {@link #settings} of this cluster. */
+    /** Returns a command of the launcher, such as {@code tracker}, with the {@link #settings} of this cluster. */
     final Jvm jvm(String component, String... settings) {
-        return ComponentMain.jvm(component, settingsByKey(settings));
+        return Launcher.command(component).heap(256).settings(settingsByKey(settings));
     }
 
     /**
@@ -182,17 +211,5 @@ class Cluster implements AutoCloseable {
                 "console.port", "0"));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         return settings;
-    }
-
-    /** Returns the sum of the counters with this name and these tags, over all components in this process. */
-    final double count(String name, String... tags) {
-        return meters.find(name).tags(tags).counters().stream()
-                .mapToDouble(Counter::count)
-                .sum();
-    }
-
-    @Override
-    public final void close() {
-        started.close();
     }
 }

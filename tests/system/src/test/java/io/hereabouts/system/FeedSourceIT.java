@@ -10,11 +10,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.transit.realtime.GtfsRealtime;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.EntityState;
@@ -23,12 +23,12 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.system.FeedServer.Fault;
 import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.data.StationStatus;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -42,6 +42,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,6 +58,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,7 +68,6 @@ class FeedSourceIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Pattern READY = Pattern.compile("source ready: .*:(\\d+)\\R");
 
     @TempDir
     Path directory;
@@ -95,20 +95,46 @@ class FeedSourceIT {
     }
 
     @Test
+    void shouldShowEachAnswerAndPublishOnlyChangesThroughFaultsAndAKill() throws Exception {
+        Map<String, Location> stations = new HashMap<>();
+        IntStream.range(0, 20).forEach(i -> stations.put("station/" + i, new Location(10.645 + 0.01 * i, 59.9)));
+
+        followThroughFaultsAndKills(stations, StationStatus.generate(7, stations.size(), 12), 1, 10);
+    }
+
+    @Test
+    @Tag("real-data")
     void shouldShowEachOfOslosAnswersAndPublishOnlyChangesThroughFaultsAndKills() throws Exception {
-        Path feeds = PublishedData.require("feeds").resolve("feeds");
+        Map<String, Location> stations = new HashMap<>();
+        Files.readAllLines(PublishedData.require("feeds").resolve("feeds/oslo-station-information.csv")).stream()
+                .skip(1)
+                .map(line -> line.split(",", -1))
+                .forEach(row -> stations.put(
+                        "station/" + row[0],
+                        new Location(
+                                Double.parseDouble(row[row.length - 2]), Double.parseDouble(row[row.length - 3]))));
+
+        followThroughFaultsAndKills(stations, StationStatus.ofOslo(), 8, 30);
+
+        assertThat(total("changed")).isEqualTo(6_194);
+    }
+
+    /**
+     * Serves one answer after the other, and compares the state and the aggregates with each.
+     *
+     * @param faultEvery the number of answers after which a poll fails, until each kind of fault has occurred
+     * @param killEvery the number of answers after which the source is killed
+     */
+    private void followThroughFaultsAndKills(
+            Map<String, Location> stations, List<String> answers, int faultEvery, int killEvery) throws Exception {
         List<PhysicalEntity> world = new ArrayList<>(List.of(
                 place("area/west", "POLYGON ((10 59, 10.74 59, 10.74 61, 10 61, 10 59))"),
                 place("area/east", "POLYGON ((10.74 59, 11 59, 11 61, 10.74 61, 10.74 59))")));
         Map<String, String> areas = new HashMap<>();
-        Files.readAllLines(feeds.resolve("oslo-station-information.csv")).stream()
-                .skip(1)
-                .forEach(line -> {
-                    String[] row = line.split(",", -1);
-                    String lon = row[row.length - 2];
-                    world.add(place("station/" + row[0], "POINT (" + lon + " " + row[row.length - 3] + ")"));
-                    areas.put("station/" + row[0], Double.parseDouble(lon) < 10.74 ? "area/west" : "area/east");
-                });
+        stations.forEach((id, location) -> {
+            world.add(place(id, location.toString()));
+            areas.put(id, location.lon() < 10.74 ? "area/west" : "area/east");
+        });
         start(
                 """
                 aggregates:
@@ -122,30 +148,32 @@ class FeedSourceIT {
         List<Mqtt5Publish> published = Collections.synchronizedList(new ArrayList<>());
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "counter", published::add))
                 .subscribe("readings/#", AT_LEAST_ONCE);
-        String file = feeds.resolve("oslo-station-status-2023-08-11.ndjson.xz").toString();
-        List<String> answers =
-                Command.run(List.of("xz", "-dc", file)).requireSuccess().lines().toList();
+        Iterator<Fault> faults = List.of(Fault.values()).iterator();
+        Map<String, String> previous = new HashMap<>();
+        int changes = 0;
         long begin = Instant.now().getEpochSecond();
         ChildProcess source = null;
         for (int poll = 0; poll < answers.size(); poll++) {
             ObjectNode answer = (ObjectNode) JSON.readTree(answers.get(poll));
             server.serve(JSON.writeValueAsBytes(answer.put("ttl", 0).put("last_updated", begin - 100 + poll)));
             if (source == null) {
-                source = ready(source());
+                source = source().awaitReady();
             }
             server.awaitPoll();
-            if (poll % 8 == 4 && poll / 8 < Fault.values().length) {
-                server.fail(List.of(Fault.values()).get(poll / 8));
-                server.awaitPoll();
-            } else if (poll % 30 == 15) {
+            if ((poll + 1) % killEvery == 0) {
                 source.kill();
                 source = null;
+            } else if (poll % faultEvery == 0 && faults.hasNext()) {
+                server.fail(faults.next());
+                server.awaitPoll();
             }
             Map<String, String> counts = new HashMap<>();
             Map<String, Integer> sums = new HashMap<>();
             for (JsonNode station : answer.at("/data/stations")) {
                 String id = "station/" + station.get("station_id").asText();
                 counts.put(id, station.get("num_bikes_available") + " " + station.get("num_docks_available"));
+                String values = counts.get(id) + station.path("is_renting") + station.path("is_returning");
+                changes += values.equals(previous.put(id, values)) ? 0 : 1;
                 if (areas.containsKey(id)) {
                     sums.merge(areas.get(id), station.get("num_bikes_available").asInt(), Integer::sum);
                 }
@@ -158,10 +186,11 @@ class FeedSourceIT {
         }
 
         assertThat(server.notModified).hasPositiveValue();
-        assertThat(List.of(total("changed"), total("removed"), total("bad"))).containsExactly(6_194, 0, 0);
+        assertThat(faults).isExhausted();
+        assertThat(List.of(total("changed"), total("removed"), total("bad"))).containsExactly(changes, 0, 0);
         // On a slow machine, the run lasts long enough for unchanged stations to be published again.
-        long refreshes = (Instant.now().getEpochSecond() - begin) / 300;
-        eventually(() -> assertThat((long) published.size()).isBetween(6_194L, 6_194 + 264 * refreshes));
+        int refreshes = previous.size() * (int) ((Instant.now().getEpochSecond() - begin) / 300);
+        eventually(() -> assertThat(published.size() - total("changed")).isBetween(0, refreshes));
     }
 
     @Test
@@ -177,7 +206,7 @@ class FeedSourceIT {
         rider.subscribe("readings/bike/a0", AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)");
         rider.subscribe("readings/bike/b0", AT_LEAST_ONCE);
         server.serve(scooters("a", 2));
-        ChildProcess first = ready(source());
+        ChildProcess first = source().awaitReady();
         eventually(() -> assertThat(resultsOf("reporting")).containsEntry("town/1", 2));
 
         server.serve(scooters("b", 15_000));
@@ -189,7 +218,7 @@ class FeedSourceIT {
         ChildProcess second = source();
         server.awaitPoll();
         server.serve(scooters("c", 3));
-        ready(second);
+        second.awaitReady();
 
         Set<String> listed = Set.of("bike/c0", "bike/c1", "bike/c2");
         eventually(() -> {
@@ -213,10 +242,8 @@ class FeedSourceIT {
     @Test
     void shouldReportAnOutageAndKeepItsKeyToItself() throws Exception {
         server.serve(scooters("a", 2));
-        ChildProcess source = ready(source());
-        Matcher ready = READY.matcher(source.output());
-        assertThat(ready.find()).isTrue();
-        Http http = new Http(Integer.parseInt(ready.group(1)));
+        ChildProcess source = source().awaitReady();
+        Http http = new Http(source.port("http"));
 
         server.fail(Fault.HTML);
         eventually(() -> assertThat(source.output()).containsPattern("Lost the feed at http://.*an HTML page"));
@@ -239,9 +266,9 @@ class FeedSourceIT {
     @Test
     void shouldStopWhenAnotherSourceWithItsIdHasStarted() throws Exception {
         server.serve(scooters("a", 2));
-        ChildProcess first = ready(source());
+        ChildProcess first = source().awaitReady();
 
-        ChildProcess second = ready(source());
+        ChildProcess second = source().awaitReady();
 
         assertThat(first.awaitExit(TIMEOUT)).isEqualTo(1);
         assertThat(first.output()).contains("another source with the id test has taken over");
@@ -266,7 +293,7 @@ class FeedSourceIT {
         cluster.startStack(List.of(), "edge.retained-bytes=100000");
         server.serve(scooters("a", 1_000));
 
-        ready(source());
+        source().awaitReady();
 
         eventually(() -> assertThat(cluster.count("hereabouts.edge.ignored", "reason", "retained_full")
                         + cluster.meters.get("hereabouts.edge.retained").gauge().value())
@@ -276,6 +303,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("real-data")
     void shouldGiveAustinsBusesTheSameVisitsAsTheirReplay() throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         start(
@@ -285,7 +313,7 @@ class FeedSourceIT {
         Map<String, String[]> fleet = new TreeMap<>();
         Set<String> unseen = new HashSet<>();
         server.serve(vehiclePositions(fleet.values()));
-        ready(source());
+        source().awaitReady();
         for (String[] row : positions) {
             // A feed has only the last fix of each bus, so it is polled before a bus reports again.
             if (!unseen.add(row[0])) {
@@ -368,23 +396,17 @@ class FeedSourceIT {
 
     private ChildProcess source() throws IOException {
         Path headers = Files.writeString(directory.resolve("key.txt"), "X-Key: " + FeedServer.KEY + "\n");
-        ChildProcess source = cluster.add(Jvm.of("source", Hereabouts.class)
-                .small(256)
+        ChildProcess source = cluster.add(Launcher.command("source")
+                .heap(256)
                 .environment(Map.of(
                         "FEED_KEY", FeedServer.KEY,
                         "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", cluster.kafka.bootstrapServers(),
                         "HEREABOUTS_TOPICS_PREFIX", cluster.topics.prefix(),
                         "HEREABOUTS_TOPICS_PARTITIONS", String.valueOf(cluster.topics.partitions())))
-                .arguments("source", server.url(), "--id=test", "--every=50ms", "--header-file", headers)
+                .arguments(server.url(), "--id=test", "--every=50ms", "--header-file", headers)
                 .quiet()
                 .start());
         sources.add(source);
-        return source;
-    }
-
-    private static ChildProcess ready(ChildProcess source) {
-        await().atMost(TIMEOUT).until(() -> READY.matcher(source.output()).find() || !source.isAlive());
-        assertThat(source.output()).containsPattern(READY);
         return source;
     }
 

@@ -17,6 +17,7 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Launcher;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,7 +115,9 @@ class FieldNetworkIT {
                 "field.uplink=mqtt://" + network.gateway(host) + ":" + uplinks.get((host + 1) % 2));
         edges.put(
                 host,
-                started.add(ComponentMain.jvm("edge", settings)
+                started.add(Launcher.command("edge")
+                        .heap(256)
+                        .settings(settings)
                         .wrapper(network.wrapper(host))
                         .start()));
     }

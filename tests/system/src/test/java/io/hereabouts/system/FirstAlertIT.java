@@ -5,17 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Command;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.testkit.process.WebhookReceiver.Post;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -28,8 +25,6 @@ class FirstAlertIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
-    private static final String CONSOLE = "console: (http://\\S+)";
-    private static final String MQTT_PORT = "MQTT on [^:]+:(\\d+)";
 
     @TempDir
     Path directory;
@@ -37,9 +32,9 @@ class FirstAlertIT {
     @Test
     void shouldPostTheArrivalOfANewDeviceAndKeepTheRulesThroughARestart() throws Exception {
         try (WebhookReceiver receiver = new WebhookReceiver(0);
-                ChildProcess up = up();
+                ChildProcess up = Launcher.up(directory).start();
                 Browser browser = new Browser()) {
-            String console = awaitOutput(up, CONSOLE);
+            String console = "http://127.0.0.1:" + up.port("console") + "/";
             browser.setTimeZone("Asia/Tokyo");
             browser.follow(console);
             browser.sees("#now-list", "No entity has published yet");
@@ -68,7 +63,7 @@ class FirstAlertIT {
             browser.follow("about:blank");
             assertThat(up.terminate(TIMEOUT)).as(up.output()).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
             try (ChildProcess restarted = up.restart()) {
-                browser.follow(awaitOutput(restarted, CONSOLE) + "#view=rules");
+                browser.follow("http://127.0.0.1:" + restarted.port("console") + "/#view=rules");
                 browser.sees(
                         "#rules",
                         "3 rules in version 2",
@@ -117,9 +112,9 @@ class FirstAlertIT {
                 .orElseThrow();
     }
 
-    private static void publish(ChildProcess up, double lon) {
+    private static void publish(ChildProcess up, double lon) throws InterruptedException {
         String payload = "{\"lat\": 49.4, \"lon\": " + lon + ", \"note\": \"" + MARKUP + "\"}";
-        String port = awaitOutput(up, MQTT_PORT);
+        String port = up.endpoint("mqtt");
         Command.run(List.of(
                         "mosquitto_pub",
                         "-V",
@@ -135,22 +130,5 @@ class FirstAlertIT {
                         "-m",
                         payload))
                 .requireSuccess();
-    }
-
-    private ChildProcess up() throws Exception {
-        Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up", "--set", "topics.partitions=1");
-        for (String port : List.of("kafka", "mqtt", "http", "console")) {
-            up.arguments("--set", port + ".port=0");
-        }
-        return up.arguments("--set", "data=" + directory).start();
-    }
-
-    /** Waits until the process has printed a match of the pattern, and returns its first group. */
-    private static String awaitOutput(ChildProcess process, String pattern) {
-        return await().atMost(TIMEOUT)
-                .failFast(
-                        () -> assertThat(process.isAlive()).as(process.output()).isTrue())
-                .until(() -> Pattern.compile(pattern).matcher(process.output()), Matcher::find)
-                .group(1);
     }
 }

@@ -19,7 +19,6 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -29,6 +28,8 @@ import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,11 +47,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,30 +67,24 @@ class GeofenceIT {
     private static final String IN_FRANKFURT = "CIRCLE (8.66 50.11, 1000)";
     private static final String END = "end";
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
 
     private TwoEdges stack;
-    private final Started clients = new Started();
     private MqttTestClient publisher;
-
-    private final String topic = "test/1";
+    private String topic;
+    private String entity;
 
     @BeforeEach
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
-
-        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
+    void connectPublisher() {
+        stack = STACK.get();
+        topic = stack.name("test/1");
+        entity = stack.name("e");
+        publisher = client(stack.west, "publisher");
     }
 
-    @AfterEach
-    void stopStack() {
-        clients.close();
-        stack.close();
-    }
-
-    private MqttTestClient client(Edge edge, String id) {
-        return clients.add(MqttTestClient.connected(edge.port(), id));
+    private MqttTestClient client(Edge edge, String name) {
+        return stack.client(edge.port(), name);
     }
 
     private MqttTestClient subscriber(String id, String... properties) {
@@ -112,7 +106,8 @@ class GeofenceIT {
                 topic,
                 QOS_1,
                 payload,
-                Stream.concat(Stream.of("entity", "e"), Stream.of(properties)).toArray(String[]::new));
+                Stream.concat(Stream.of("entity", entity), Stream.of(properties))
+                        .toArray(String[]::new));
     }
 
     /**
@@ -122,7 +117,7 @@ class GeofenceIT {
     private void assertReceived(MqttTestClient client, String... payloads) {
         String own = "end/" + UUID.randomUUID();
         client.subscribe(own, QOS_1);
-        publisher.publish(own, QOS_1, END, "entity", "e");
+        publisher.publish(own, QOS_1, END, "entity", entity);
         await().until(() -> client.payloads().contains(END));
         client.received().removeIf(each -> MqttPackets.payload(each).equals(END));
         assertThat(client.payloads()).containsExactly(payloads);
@@ -147,7 +142,7 @@ class GeofenceIT {
         """)
     void shouldDeliverByWildcardWhatIsPublishedInside(String fence, String inside, String outside) {
         MqttTestClient subscriber = client(stack.east, "s");
-        subscriber.subscribe("test/+", QOS_1, "geofence", fence, "geofence-id", "mine");
+        subscriber.subscribe(stack.name("test/+"), QOS_1, "geofence", fence, "geofence-id", "mine");
 
         publish("outside", "location", outside);
         publish("nowhere");
@@ -164,14 +159,14 @@ class GeofenceIT {
     void shouldLocateAPublishWithoutEntityAtItsClientAndNotShowThat() {
         MqttTestClient fenced = subscriber("fenced", "geofence", IN_PARIS);
         MqttTestClient plain = subscriber("plain");
-        MqttTestClient car = clients.add(MqttTestClient.create(stack.west.port(), "car"));
+        MqttTestClient car = stack.persistentClient(stack.west.port(), "car");
         car.blocking()
                 .connectWith()
                 .userProperties(MqttPackets.userProperties("location", PARIS))
                 .send();
 
         car.publish(topic, QOS_1, "1");
-        car.publish(topic, QOS_1, "gateway", "entity", "e", "location", FRANKFURT);
+        car.publish(topic, QOS_1, "gateway", "entity", entity, "location", FRANKFURT);
         await().until(() -> plain.received().size() == 2);
         car.publish(topic, MqttQos.EXACTLY_ONCE, "2");
         car.publish(topic, QOS_1, "3", "location", FRANKFURT);
@@ -193,7 +188,7 @@ class GeofenceIT {
     void shouldLocateNoEntityAtAClientThatHasNamedTwo() {
         MqttTestClient fenced = subscriber("fenced", "geofence", IN_PARIS);
         MqttTestClient plain = subscriber("plain");
-        MqttTestClient gateway = clients.add(MqttTestClient.create(stack.west.port(), "gateway"));
+        MqttTestClient gateway = stack.persistentClient(stack.west.port(), "gateway");
         gateway.blocking()
                 .connectWith()
                 .userProperties(MqttPackets.userProperties("location", PARIS))
@@ -298,7 +293,7 @@ class GeofenceIT {
             move(car, "POINT (" + lon + " 50)");
             publisher
                     .publishAsync(MqttPackets.message(
-                            topic, QOS_1, "behind", "entity", "e", "location", "POINT (" + (lon - 0.02) + " 50)"))
+                            topic, QOS_1, "behind", "entity", entity, "location", "POINT (" + (lon - 0.02) + " 50)"))
                     .join();
             publish("beside " + i, "location", "POINT (" + lon + " 50.004)");
             assertThat(next(car)).isEqualTo("beside " + i);
@@ -319,13 +314,13 @@ class GeofenceIT {
 
     @Test
     void shouldFollowAnEntityAsTheWorldChanges() throws Exception {
-        put("depot", "POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))");
-        MqttTestClient subscriber = subscriber("s", "geofence", "ENTITY (depot)");
+        put(stack.name("depot"), "POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))");
+        MqttTestClient subscriber = subscriber("s", "geofence", "ENTITY (" + stack.name("depot") + ")");
         publish("there", "location", PARIS);
         publish("not yet", "location", FRANKFURT);
         assertReceived(subscriber, "there");
 
-        put("depot", "POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
+        put(stack.name("depot"), "POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
         await().until(() -> {
             publish("moved", "location", FRANKFURT);
             return subscriber.payloads().contains("moved");
@@ -339,7 +334,7 @@ class GeofenceIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "\"moving\": true, \"references\": [{\"wkt\": \"" + PARIS + "\"}],"})
     void shouldFollowThePropertiesThatAStageFiltersBy(String members) throws Exception {
-        put("e", "taxi", "GEOMETRYCOLLECTION EMPTY");
+        put(entity, "taxi", "GEOMETRYCOLLECTION EMPTY");
         MqttTestClient subscriber = subscriber(
                 "s",
                 "neighborhood",
@@ -349,7 +344,7 @@ class GeofenceIT {
         publish("not yet", "location", PARIS);
         assertReceived(subscriber);
 
-        PhysicalEntity taxi = stack.world.entity(EntityId.of("e")).orElseThrow();
+        PhysicalEntity taxi = stack.world.entity(EntityId.of(entity)).orElseThrow();
         stack.world.apply(ChangeSet.upsert(List.of(taxi.with(new EntityProperties(Map.of("tier", "gold"))))));
 
         await().until(() -> {
@@ -370,17 +365,17 @@ class GeofenceIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "\"categories\": [\"tram\"],"})
     void shouldFollowAMovingStageAsTheWorldChangesAndTheSessionRoams(String categories) throws Exception {
-        put("e", "tram", "GEOMETRYCOLLECTION EMPTY");
-        put("track", "track", "LINESTRING (2.3 48.8802, 2.4 48.8802)");
+        put(entity, "tram", "GEOMETRYCOLLECTION EMPTY");
+        put(stack.name("track"), "track", "LINESTRING (2.3 48.8802, 2.4 48.8802)");
         String descriptor = nearTracks(categories);
         publisher
-                .publishAsync(MqttPackets.message(topic, QOS_1, "retained", "entity", "e", "location", PARIS)
+                .publishAsync(MqttPackets.message(topic, QOS_1, "retained", "entity", entity, "location", PARIS)
                         .extend()
                         .retain(true)
                         .build())
                 .join();
         MqttTestClient roamer =
-                clients.add(MqttTestClient.create(stack.east.port(), "tram").startSession(60));
+                stack.persistentClient(stack.east.port(), "tram").startSession(60);
         roamer.subscribe(topic, QOS_1, "neighborhood", descriptor);
         assertThat(next(roamer)).isEqualTo("retained");
         MqttTestClient member = client(stack.east, "member");
@@ -397,7 +392,7 @@ class GeofenceIT {
         assertReceived(roamer, "22 m", "along");
         assertReceived(member, "22 m");
 
-        put("track", "track", "LINESTRING (2.3 48.89, 2.4 48.89)");
+        put(stack.name("track"), "track", "LINESTRING (2.3 48.89, 2.4 48.89)");
         assertThat(next(watcher)).contains("resolved").isNotEqualTo(status);
         publish("no more", "location", PARIS);
         publish("moved", "location", "POINT (2.36 48.89)");
@@ -406,7 +401,7 @@ class GeofenceIT {
         roamer.disconnect();
         publish("outside", "location", PARIS);
         publish("waited", "location", "POINT (2.36 48.89)");
-        MqttTestClient after = clients.add(MqttTestClient.create(stack.west.port(), "tram"));
+        MqttTestClient after = stack.persistentClient(stack.west.port(), "tram");
         assertThat(after.resumeSession(60)).isTrue();
         await().until(() -> after.payloads().contains("waited"));
         assertThat(after.payloads()).doesNotContain("outside");
@@ -414,9 +409,10 @@ class GeofenceIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"parking", "*"})
+    @OwnStack("starts another edge")
     void shouldLocateAPublicationAtItsEntityBeforeItsClient(String categories) throws Exception {
         PhysicalEntity carPark = new PhysicalEntity(
-                EntityId.of("e"), GeometryCodec.readWkt(PARIS), new TreeSet<>(Set.of(Category.of("parking/open"))));
+                EntityId.of(entity), GeometryCodec.readWkt(PARIS), new TreeSet<>(Set.of(Category.of("parking/open"))));
         try (var producer = new KafkaProducer<byte[], byte[]>(stack.kafka.producer("test"))) {
             producer.send(new ProducerRecord<>(
                             stack.topics.entities(),
@@ -424,7 +420,7 @@ class GeofenceIT {
                             Framing.encode(EntityRecords.toRecord(carPark, 1))))
                     .get();
         }
-        Edge edge = clients.add(stack.startEdge("locating", config -> config.set("edge.locate-entities", categories)));
+        Edge edge = stack.add(stack.startEdge("locating", config -> config.set("edge.locate-entities", categories)));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
         publisher = client(edge, "gateway");
         move(publisher, FRANKFURT);
@@ -440,24 +436,24 @@ class GeofenceIT {
     }
 
     private void put(String id, String category, String wkt) throws Exception {
-        stack.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
-                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of(category)))))));
+        stack.put(new PhysicalEntity(
+                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of(category)))));
     }
 
     @Test
     void shouldTakeLocationFencesAndWhatWaitedToAnotherEdge() throws Exception {
-        put("yard", "POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
+        put(stack.name("yard"), "POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
         MqttTestClient before =
-                clients.add(MqttTestClient.create(stack.east.port(), "roamer").startSession(60));
+                stack.persistentClient(stack.east.port(), "roamer").startSession(60);
         move(before, PARIS);
         before.subscribe(topic, QOS_1, "geofence", "AROUND (500)", "content-filter", "payload != 0");
-        before.subscribe(topic, QOS_1, "geofence", "ENTITY (yard)");
+        before.subscribe(topic, QOS_1, "geofence", "ENTITY (" + stack.name("yard") + ")");
         before.disconnect();
         publish("0", "location", PARIS);
         publish("1", "location", PARIS, "geofence", IN_PARIS);
         publish("2", "location", FRANKFURT);
 
-        MqttTestClient after = clients.add(MqttTestClient.create(stack.west.port(), "roamer"));
+        MqttTestClient after = stack.persistentClient(stack.west.port(), "roamer");
         assertThat(after.resumeSession(60)).isTrue();
         publish("3", "location", PARIS);
         publish("4", "location", "POINT (0 0)");
@@ -468,15 +464,14 @@ class GeofenceIT {
 
     @Test
     void shouldStoreAFirstLocationAtOnceAndAMoveAtTheDisconnect() {
-        MqttTestClient van =
-                clients.add(MqttTestClient.create(stack.east.port(), "van").startSession(60));
+        MqttTestClient van = stack.persistentClient(stack.east.port(), "van").startSession(60);
 
         move(van, PARIS);
         move(van, FRANKFURT);
-        assertThat(storedLongitude("van")).isEqualTo(2.36);
+        assertThat(storedLongitude(stack.name("van"))).isEqualTo(2.36);
 
         van.disconnect();
-        await().until(() -> storedLongitude("van") == 8.66);
+        await().until(() -> storedLongitude(stack.name("van")) == 8.66);
     }
 
     private double storedLongitude(String client) {
@@ -493,8 +488,7 @@ class GeofenceIT {
         MqttTestClient inside = subscriber("inside");
         MqttTestClient outside = subscriber("outside");
         MqttTestClient nowhere = subscriber("nowhere");
-        MqttTestClient left =
-                clients.add(MqttTestClient.create(stack.east.port(), "left").startSession(60));
+        MqttTestClient left = stack.persistentClient(stack.east.port(), "left").startSession(60);
         left.subscribe(topic, QOS_1);
         move(inside, PARIS);
         move(left, PARIS);
@@ -510,7 +504,7 @@ class GeofenceIT {
         assertReceived(nowhere, "all");
         assertThat(MqttPackets.propertyValues(inside.received().element(), "geofence"))
                 .containsExactly(IN_PARIS);
-        MqttTestClient back = clients.add(MqttTestClient.create(stack.east.port(), "left"));
+        MqttTestClient back = stack.persistentClient(stack.east.port(), "left");
         back.blocking()
                 .connectWith()
                 .cleanStart(false)
@@ -531,12 +525,11 @@ class GeofenceIT {
         move(otherGroup, PARIS);
         List.of(paris, frankfurt).forEach(member -> member.subscribe("$share/g/" + topic, QOS_1));
         otherGroup.subscribe("$share/g/" + topic, QOS_1, "geofence", IN_FRANKFURT);
-        double dropped = stack.count("hereabouts.router.dropped", "reason", "outside_geofence");
 
         for (int i = 0; i < 10; i++) {
-            publisher.publish(topic, QOS_1, "paris", "entity", "e" + i, "geofence", IN_PARIS, "location", FRANKFURT);
+            publisher.publish(topic, QOS_1, "paris", "entity", entity + i, "geofence", IN_PARIS, "location", FRANKFURT);
             publisher.publish(topic, QOS_1, "frankfurt", "geofence", IN_FRANKFURT);
-            publisher.publish(topic, QOS_1, "nobody", "entity", "e" + i, "geofence", "CIRCLE (0 0, 1)");
+            publisher.publish(topic, QOS_1, "nobody", "entity", entity + i, "geofence", "CIRCLE (0 0, 1)");
         }
 
         await().untilAsserted(() -> {
@@ -544,7 +537,7 @@ class GeofenceIT {
             assertThat(frankfurt.payloads()).hasSize(10).containsOnly("frankfurt");
             assertThat(otherGroup.payloads()).hasSize(10).containsOnly("paris");
             assertThat(stack.count("hereabouts.router.dropped", "reason", "outside_geofence"))
-                    .isEqualTo(dropped + 10);
+                    .isEqualTo(10);
         });
     }
 
@@ -590,7 +583,7 @@ class GeofenceIT {
         MqttTestClient far = subscriber("far");
         move(near, FRANKFURT);
         move(far, PARIS);
-        MqttTestClient car = clients.add(MqttTestClient.create(stack.east.port(), "lost"));
+        MqttTestClient car = stack.persistentClient(stack.east.port(), "lost");
         car.blocking()
                 .connectWith()
                 .userProperties(MqttPackets.userProperties("location", PARIS))
@@ -730,9 +723,10 @@ class GeofenceIT {
 
     @Test
     @Tag("slow")
+    @OwnStack("starts another edge")
     void shouldObeyPrefixGrantsPinnedLocationsAndMaximumAge() throws Exception {
         Path file = Files.writeString(
-                directory.resolve("security.yaml"),
+                stack.directory.resolve("security.yaml"),
                 """
             users:
               sign: {password: "%1$s", roles: [reader], location: "%2$s"}
@@ -742,14 +736,14 @@ class GeofenceIT {
               fencer: {subscribe: [{topics: ["#"], geofences: true}], publish: [{topics: ["#"]}]}
             """
                         .formatted(Passwords.cheapHash("secret"), PARIS));
-        Edge north = clients.add(stack.startEdge("north", config -> config.set("mqtt.property-prefix", "h-")
+        Edge north = stack.add(stack.startEdge("north", config -> config.set("mqtt.property-prefix", "h-")
                 .set("edge.location-max-age", "2s")
                 .set("security.file", file)));
-        MqttTestClient sign = clients.add(MqttTestClient.builder(north.port(), "sign")
+        MqttTestClient sign = stack.add(MqttTestClient.builder(north.port(), "sign")
                 .credentials("sign", "secret")
                 .build()
                 .connect());
-        MqttTestClient car = clients.add(MqttTestClient.builder(north.port(), "car")
+        MqttTestClient car = stack.add(MqttTestClient.builder(north.port(), "car")
                 .credentials("car", "secret")
                 .build()
                 .connect());
@@ -764,7 +758,7 @@ class GeofenceIT {
         publish("for Paris", "geofence", IN_PARIS);
         assertThat(next(sign)).isEqualTo("for Paris");
 
-        MqttTestClient bus = clients.add(MqttTestClient.builder(north.port(), "bus")
+        MqttTestClient bus = stack.add(MqttTestClient.builder(north.port(), "bus")
                 .credentials("car", "secret")
                 .build()
                 .startSession(60));

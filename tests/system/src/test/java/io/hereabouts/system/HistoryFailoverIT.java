@@ -45,7 +45,7 @@ class HistoryFailoverIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** The least time for which the database is down. {@code ./verify full} sets five minutes. */
+    /** The least time for which the database is down. {@code -Plong} sets five minutes. */
     private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("hereabouts.history.outage-seconds", 0));
 
     private static final String RANGE = "from=2017-03-20T00:00:00Z&to=2017-03-23T00:00:00Z";

@@ -88,7 +88,7 @@ class HostileCustomerIT {
             ChildProcess tracker = cluster.add(
                     cluster.jvm("tracker", "tracker.memory-bytes=20000000").start());
             ChildProcess console = cluster.add(cluster.jvm("console", security, "console.port=" + consolePort)
-                    .options(List.of("-Xmx160m"))
+                    .heap(160)
                     .start());
             TrackerEvents events = new TrackerEvents();
             cluster.add(client("office", "office").listener(events).build().connect())

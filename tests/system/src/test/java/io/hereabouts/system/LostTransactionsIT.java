@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.CommandResult;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.HangingTransactions;
@@ -20,6 +19,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.world.ChangeSet;
@@ -35,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -80,18 +78,11 @@ class LostTransactionsIT {
                 webhooks: {all: {events: '#', url: '%s', body: '{{entity}}'}}
                 """
                         .formatted(receiver.url("/")));
-        Jvm jvm = Jvm.of("up", Hereabouts.class)
-                .small(1_024)
-                .arguments(
-                        "up",
-                        "--set=topics.partitions=1",
-                        "--set=rules.file=" + rules,
-                        "--set=data=" + directory,
-                        "--set=kafka.port=" + port);
-        List.of("mqtt", "http", "console").forEach(name -> jvm.arguments("--set=" + name + ".port=0"));
+        Jvm jvm = Launcher.up(directory)
+                .settings(Map.of("topics.partitions", 1, "rules.file", rules, "kafka.port", port));
 
         ChildProcess up = started.add(jvm.start());
-        MqttTestClient load = started.add(MqttTestClient.connected(awaitPort(up, "MQTT on"), "load"));
+        MqttTestClient load = started.add(MqttTestClient.connected(up.port("mqtt"), "load"));
         List<LogFiles> moments = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             int posts = receiver.posts().size();
@@ -111,8 +102,8 @@ class LostTransactionsIT {
         }
 
         ChildProcess restarted = started.add(jvm.start());
-        Http console = new Http(awaitPort(restarted, "console:"));
-        MqttTestClient van = started.add(MqttTestClient.connected(awaitPort(restarted, "MQTT on"), "van"));
+        Http console = new Http(restarted.port("console"));
+        MqttTestClient van = started.add(MqttTestClient.connected(restarted.port("mqtt"), "van"));
         van.subscribe("$hereabouts/events/hot/raised", MqttQos.AT_LEAST_ONCE);
         publish(van, "van7");
 
@@ -137,14 +128,6 @@ class LostTransactionsIT {
 
     private static void publish(MqttTestClient client, String entity) {
         client.publish("cargo", MqttQos.AT_LEAST_ONCE, "{\"celsius\":20}", "entity", entity);
-    }
-
-    private static int awaitPort(ChildProcess up, String label) {
-        Pattern address = Pattern.compile(label + " \\S+:(\\d+)");
-        return Integer.parseInt(await().atMost(TIMEOUT)
-                .failFast(() -> assertThat(up.isAlive()).as(up.output()).isTrue())
-                .until(() -> address.matcher(up.output()), Matcher::find)
-                .group(1));
     }
 
     @Test

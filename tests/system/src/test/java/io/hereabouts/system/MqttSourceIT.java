@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.settings.Settings;
@@ -24,6 +23,7 @@ import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,8 +43,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,7 +57,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MqttSourceIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Pattern READY = Pattern.compile("source ready: .*http://127.0.0.1:(\\d+)");
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String EMPTY_PROPERTY = "\46\0\0\0\0";
 
@@ -114,7 +111,8 @@ class MqttSourceIT {
         ChildProcess edge = cluster.startEdgeProcess("killed", "mqtt.port=" + Ports.free());
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         MqttTestClient vehicles = cluster.add(MqttTestClient.connected(mosquitto.port, "vehicles"));
-        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "/hfp/#", edge.port("mqtt")));
+        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, "/hfp/#", edge.port("mqtt"))
+                .awaitReady();
         int third = feed.size() / 3;
 
         edge.pause();
@@ -124,7 +122,7 @@ class MqttSourceIT {
         edge.kill();
         edge = cluster.add(edge.restart()).awaitReady();
         publish(vehicles, feed.subList(third, 2 * third));
-        source = ready(cluster.add(source.restart()));
+        source = cluster.add(source.restart()).awaitReady();
         assertThat(source.output()).contains("resumed session");
         awaitMetric(source, "hereabouts_source_published_total", 2 * third);
 
@@ -221,7 +219,7 @@ class MqttSourceIT {
 
         // A restart copies no retained message again, and a burst of QoS 0 is not dropped.
         source.terminate(TIMEOUT);
-        ready(cluster.add(source.restart()));
+        cluster.add(source.restart()).awaitReady();
         List<String> burst = IntStream.range(0, 3_000).mapToObj(String::valueOf).toList();
         burst.forEach(payload -> device.publish("a/2", AT_MOST_ONCE, payload));
         await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("2999"));
@@ -254,7 +252,8 @@ class MqttSourceIT {
         subscriber.blocking().publish(retained("filler", "x".repeat(600_000)));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
-        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort()));
+        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
+                .awaitReady();
 
         device.blocking().publish(retained("a/1", "y".repeat(600_000)));
         device.publish("a/2", AT_LEAST_ONCE, "later");
@@ -299,9 +298,10 @@ class MqttSourceIT {
         EmbeddedStack stack = cluster.startStack(List.of(), "mqtt.property-prefix=h-");
         MqttTestClient subscriber = subscriber(stack, "gps/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = ready(cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "gps/#", stack.mqttPort())
-                .arguments("--property-prefix=h-")
-                .start()));
+        ChildProcess source = cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "gps/#", stack.mqttPort())
+                        .arguments("--property-prefix=h-")
+                        .start())
+                .awaitReady();
 
         String properties = "h-entity car/honest h-location 8.6,49.4 h-event-time 2024-03-01T12:00:00Z h-replayed true"
                 + " h-geofence nowhere h-will true entity own";
@@ -322,7 +322,8 @@ class MqttSourceIT {
         EmbeddedStack stack = cluster.startStack(List.of());
         MqttTestClient subscriber = subscriber(stack, "a/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort()));
+        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
+                .awaitReady();
         List<byte[]> poison = List.of(
                 rawPublish("\10\0\7reply/#", "x"),
                 rawPublish("\10\0\0", "x"), // An empty Response Topic.
@@ -340,7 +341,7 @@ class MqttSourceIT {
         source.terminate(TIMEOUT);
         publishRaw(mosquitto, poison.subList(0, 4));
         publishRaw(mosquitto, List.of(rawPublish("", "second")));
-        source = ready(cluster.add(source.restart()));
+        source = cluster.add(source.restart()).awaitReady();
         await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("second"));
         awaitMetric(source, "hereabouts_source_refused_total", 4);
         assertThat(subscriber.payloads()).containsExactly("first", "second");
@@ -351,7 +352,8 @@ class MqttSourceIT {
         FaultProxy edge = cluster.add(
                 FaultProxy.to("127.0.0.1", cluster.startStack(List.of()).mqttPort()));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = ready(source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", edge.port()));
+        ChildProcess source =
+                source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", edge.port()).awaitReady();
 
         publishRaw(mosquitto, List.of(rawPublish(EMPTY_PROPERTY.repeat(4_000_000), "x")));
         awaitMetric(source, "hereabouts_source_refused_total", 1);
@@ -374,9 +376,10 @@ class MqttSourceIT {
     void shouldSkipAHugeMessageWithMqtt311() throws Exception {
         EmbeddedStack stack = cluster.startStack(List.of());
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = ready(cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
-                .arguments("--mqtt311")
-                .start()));
+        ChildProcess source = cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
+                        .arguments("--mqtt311")
+                        .start())
+                .awaitReady();
 
         publishRaw(mosquitto, List.of(rawPublish("", "x".repeat(200_000_000)), rawPublish("", "next")));
 
@@ -422,18 +425,20 @@ class MqttSourceIT {
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
         device.blocking().publish(retained("a/b", "retained"));
         String url = "mqtt://127.0.0.1:" + mosquitto.port;
-        ChildProcess source = ready(cluster.add(command(url, "a/#", stack.mqttPort())
-                .arguments("-t", "+/b", "-t", "a/b", "-t", "a/#")
-                .start()));
+        ChildProcess source = cluster.add(command(url, "a/#", stack.mqttPort())
+                        .arguments("-t", "+/b", "-t", "a/b", "-t", "a/#")
+                        .start())
+                .awaitReady();
         List<String> topics = List.of("a/b", "a/b", "a/c", "c/b");
 
         topics.forEach(topic -> device.publish(topic, AT_LEAST_ONCE, topic));
         awaitMetric(source, "hereabouts_source_published_total", 5);
         source.terminate(TIMEOUT);
         topics.forEach(topic -> device.publish(topic, AT_LEAST_ONCE, topic));
-        ready(cluster.add(command(url, "a/b", stack.mqttPort())
-                .arguments("-t", "a/#", "-t", "+/b")
-                .start()));
+        cluster.add(command(url, "a/b", stack.mqttPort())
+                        .arguments("-t", "a/#", "-t", "+/b")
+                        .start())
+                .awaitReady();
         device.publish("a/c", AT_LEAST_ONCE, "last");
 
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscriber.payloads())
@@ -454,9 +459,10 @@ class MqttSourceIT {
         stack.serve(cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), EmbeddedStack.health())));
         MqttTestClient events = subscriber(stack, "$hereabouts/events/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ready(cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "tele/#", stack.mqttPort())
-                .arguments("--will-topic=tele/+/LWT")
-                .start()));
+        cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "tele/#", stack.mqttPort())
+                        .arguments("--will-topic=tele/+/LWT")
+                        .start())
+                .awaitReady();
 
         try (Socket plug = new Socket(InetAddress.getLoopbackAddress(), mosquitto.port)) {
             String withWill = "\0\4MQTT\4\16\0\0\0\1p\0\12tele/7/LWT\0\7Offline";
@@ -497,7 +503,8 @@ class MqttSourceIT {
         FaultProxy network = cluster.add(FaultProxy.to("127.0.0.1", withoutMqtt5(mosquitto.port)));
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
         device.blocking().publish(retained("a/old", "old"));
-        ChildProcess source = ready(source("mqtt://127.0.0.1:" + network.port(), "a/#", stack.mqttPort()));
+        ChildProcess source = source("mqtt://127.0.0.1:" + network.port(), "a/#", stack.mqttPort())
+                .awaitReady();
         assertThat(source.output()).contains("with MQTT 3.1.1");
         awaitMetric(source, "hereabouts_source_published_total", 1);
 
@@ -577,8 +584,9 @@ class MqttSourceIT {
             assertThat(refused.awaitExit(TIMEOUT)).isOne();
             assertThat(refused.output()).contains("the broker at 127.0.0.1:" + port, "NOT_AUTHORIZED");
 
-            ready(cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "secret"))
-                    .start()));
+            cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "secret"))
+                            .start())
+                    .awaitReady();
             device.publish("t" + option, AT_LEAST_ONCE, option);
             await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains(option));
         }
@@ -591,7 +599,7 @@ class MqttSourceIT {
         int port = Ports.free();
         EmbeddedStack other = cluster.add(new Cluster(Files.createDirectory(directory.resolve("other"))))
                 .startStack(List.of(), "mqtt.listeners=tcp,websocket", "mqtt.websocket.port=" + port);
-        ready(source("ws://127.0.0.1:" + port, "a/#", stack.mqttPort()));
+        source("ws://127.0.0.1:" + port, "a/#", stack.mqttPort()).awaitReady();
 
         cluster.add(MqttTestClient.connected(other.mqttPort(), "device")).publish("a/1", AT_LEAST_ONCE, "copied");
         await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("copied"));
@@ -622,40 +630,32 @@ class MqttSourceIT {
     }
 
     private static Jvm command(String url, String filter, int edgePort) {
-        return Jvm.of("source", Hereabouts.class)
-                .small(192)
-                .arguments("source", url, "--topic=" + filter, "-p", edgePort);
+        return Launcher.command("source", url, "--topic=" + filter, "-p", edgePort)
+                .heap(192);
     }
 
     private ChildProcess source(String url, String filter, int edgePort) {
         return cluster.add(command(url, filter, edgePort).start());
     }
 
-    private ChildProcess trusting(MosquittoBroker broker, String filter, int edgePort) {
-        return ready(cluster.add(command("mqtt://127.0.0.1:" + broker.port, filter, edgePort)
-                .arguments("--trust-properties", "--will-topic=a/will")
-                .start()));
+    private ChildProcess trusting(MosquittoBroker broker, String filter, int edgePort) throws InterruptedException {
+        return cluster.add(command("mqtt://127.0.0.1:" + broker.port, filter, edgePort)
+                        .arguments("--trust-properties", "--will-topic=a/will")
+                        .start())
+                .awaitReady();
     }
 
-    private static ChildProcess ready(ChildProcess source) {
-        await().atMost(TIMEOUT).until(() -> READY.matcher(source.output()).find() || !source.isAlive());
-        assertThat(source.output()).containsPattern(READY);
-        return source;
+    private static Http http(ChildProcess source) throws InterruptedException {
+        return new Http(source.port("http"));
     }
 
-    private static Http http(ChildProcess source) {
-        Matcher ready = READY.matcher(source.output());
-        assertThat(ready.find()).isTrue();
-        return new Http(Integer.parseInt(ready.group(1)));
-    }
-
-    private static void awaitMetric(ChildProcess source, String name, double value) {
+    private static void awaitMetric(ChildProcess source, String name, double value) throws InterruptedException {
         Http http = http(source);
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(http.metrics().get(name)).isEqualTo(value));
     }
 
-    private static void awaitReadiness(ChildProcess source, int status) {
+    private static void awaitReadiness(ChildProcess source, int status) throws InterruptedException {
         Http http = http(source);
         await().atMost(TIMEOUT).until(() -> http.status("/health/ready") == status);
     }

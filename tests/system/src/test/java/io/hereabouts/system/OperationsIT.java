@@ -19,6 +19,7 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -143,9 +144,11 @@ class OperationsIT {
         int httpPort = Ports.free();
         KafkaConnection kafka = KafkaConnection.to("127.0.0.1:" + kafkaPort);
         Http http = new Http(httpPort);
-        try (ChildProcess router = ComponentMain.start(
-                "router",
-                Map.of("kafka.bootstrap-servers", kafka.bootstrapServers(), "http.port", String.valueOf(httpPort)))) {
+        try (ChildProcess router = Launcher.command("router")
+                .heap(256)
+                .settings(Map.of(
+                        "kafka.bootstrap-servers", kafka.bootstrapServers(), "http.port", String.valueOf(httpPort)))
+                .start()) {
             await().atMost(SOON).until(() -> http.status("/health/ready") == 503);
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(http.get("/health/ready").body())

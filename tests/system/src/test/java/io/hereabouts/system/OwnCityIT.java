@@ -3,10 +3,9 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.process.ChildProcess;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +15,7 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,7 @@ class OwnCityIT {
 
         try (ChildProcess up = up();
                 Browser browser = new Browser()) {
-            URI console = URI.create(awaitOutput(up, "console: (\\S+)"));
+            URI console = URI.create("http://127.0.0.1:" + up.port("console") + "/");
             browser.follow(console.toString());
             browser.sees("#now-list", "No entity has published yet");
 
@@ -55,10 +53,10 @@ class OwnCityIT {
             drawDepot(browser, console);
             // The replay is over in seconds, so the tracker has to know the depot before it begins.
             awaitAnswer(
-                    URI.create(awaitOutput(up, "health on ([^,]+)") + "/metrics"),
+                    URI.create("http://127.0.0.1:" + up.port("http") + "/metrics"),
                     "hereabouts_tracker_geofences\\S* 2658");
             browser.press("nav", "Now");
-            replay(positions, awaitOutput(up, "Kafka on ([^,]+)"));
+            replay(positions, "127.0.0.1:" + up.port("kafka"));
 
             awaitAnswer(console.resolve("api/overview?limit=0"), "\"entities\":" + buses.size() + ",.*\"records\":0");
             browser.sees("#now-count", buses.size() + " entities");
@@ -111,11 +109,8 @@ class OwnCityIT {
 
     private ChildProcess up() throws Exception {
         Path rules = Files.writeString(directory.resolve("rules.yaml"), RULES);
-        Jvm up = Jvm.of("up", Hereabouts.class).small(1_024).arguments("up", "--set", "topics.partitions=2");
-        for (String port : List.of("kafka", "mqtt", "http", "console")) {
-            up.arguments("--set", port + ".port=0");
-        }
-        return up.arguments("--set", "data=" + directory.resolve("data"), "--set", "rules.file=" + rules)
+        return Launcher.up(directory.resolve("data"))
+                .settings(Map.of("topics.partitions", 2, "rules.file", rules))
                 .start();
     }
 
@@ -131,22 +126,12 @@ class OwnCityIT {
     }
 
     private static void replay(Path positions, String kafka) throws InterruptedException {
-        try (ChildProcess replay = Jvm.of("replay", Hereabouts.class)
-                .small(256)
-                .arguments("replay", positions, "--mapping", "../../docs/examples/austin-buses.json", "--kafka", kafka)
+        try (ChildProcess replay = Launcher.command(
+                        "replay", positions, "--mapping", "../../docs/examples/austin-buses.json", "--kafka", kafka)
                 .start()) {
             assertThat(replay.awaitExit(Duration.ofMinutes(2)))
                     .as(replay.output())
                     .isZero();
         }
-    }
-
-    /** Waits until the process has printed a match of the pattern, and returns its first group. */
-    private static String awaitOutput(ChildProcess process, String pattern) {
-        return await().atMost(Duration.ofMinutes(3))
-                .failFast(
-                        () -> assertThat(process.isAlive()).as(process.output()).isTrue())
-                .until(() -> Pattern.compile(pattern).matcher(process.output()), Matcher::find)
-                .group(1);
     }
 }

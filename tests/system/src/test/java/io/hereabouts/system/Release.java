@@ -3,10 +3,12 @@ package io.hereabouts.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.record.SchemaIds;
-import java.io.File;
+import io.hereabouts.testkit.process.Launcher;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,15 +49,31 @@ final class Release {
     /** The Avro definition of the new field. It is not added at the end, because the payload must be the last field. */
     private static final String NEW_FIELD = "{\"name\": \"site\", \"type\": \"string\", \"default\": \"here\"},\n    ";
 
+    private final Path home;
+
+    /** The classes and resources that differ. The launcher sorts the jars by name, and so puts this directory first. */
     private final Path directory;
 
-    private Release(Path directory) {
-        this.directory = directory;
+    /** Installs the current release. */
+    private Release(Path home) throws IOException {
+        this.home = home;
+        this.directory = Files.createDirectories(home.resolve("lib/0-changes.jar"));
+        Path current = Launcher.home();
+        Files.copy(
+                current.resolve("bin/hereabouts"),
+                Files.createDirectory(home.resolve("bin")).resolve("hereabouts"),
+                StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createSymbolicLink(home.resolve("native"), current.resolve("native"));
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(current.resolve("lib"))) {
+            for (Path jar : jars) {
+                Files.createSymbolicLink(directory.resolveSibling(jar.getFileName()), jar);
+            }
+        }
     }
 
     /** Builds the first release, which can read the new schema but writes the old one. */
     static Release before(Path directory) throws IOException {
-        Release release = new Release(Files.createDirectories(directory));
+        Release release = new Release(directory);
         release.resource("next/" + NEW_ID + "-publication.avsc", withNewField());
         String ids = replace(
                 ids(),
@@ -67,7 +85,7 @@ final class Release {
 
     /** Builds the second release, which can read the old schema but writes the new one. */
     static Release after(Path directory) throws IOException {
-        Release release = new Release(Files.createDirectories(directory));
+        Release release = new Release(directory);
         List<Path> sources = new ArrayList<>(release.records());
         String maker = replace(
                 Files.readString(MAKER), "forwardedProperties(message),", "forwardedProperties(message), \"there\",");
@@ -81,7 +99,7 @@ final class Release {
      * release.
      */
     static Release halfInstalled(Path directory) throws IOException {
-        Release release = new Release(Files.createDirectories(directory));
+        Release release = new Release(directory);
         release.compile(release.records());
         return release;
     }
@@ -101,9 +119,9 @@ final class Release {
         return sources;
     }
 
-    /** Returns the class path for the processes of this release. */
-    String classPath() {
-        return directory + File.pathSeparator + System.getProperty("java.class.path");
+    /** Returns the directory in which this release is installed. */
+    Path home() {
+        return home;
     }
 
     private static String ids() throws IOException {

@@ -42,7 +42,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -50,8 +52,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Retains Berlin's roadworks by a publish rule and by replays. Clients then move to the sites of the city's traffic
- * detectors, and their messages are compared with PostGIS.
+ * Retains a feed of roadworks by a publish rule and by replays. Clients then move through the city, and their messages
+ * are compared with PostGIS.
  */
 class RoadworksIT {
 
@@ -78,13 +80,50 @@ class RoadworksIT {
             geofence: %s
             """;
 
+    /** A feature in the form of Berlin's feed, for its id, beginning, end and position. */
+    private static final String FEATURE =
+            """
+            {"properties": {"id": "w%d", "street": "High Street", "validity": {"from": "%s", "to": %s}},
+             "geometry": {"type": "Point", "coordinates": [%s]}}""";
+
     @TempDir
     Path directory;
 
     @Test
     void shouldDeliverToMovingSubscribersTheRoadworksThatPostgisFinds() throws Exception {
-        JsonNode feed = feedOfToday();
-        List<String> sites = sites();
+        Random random = new Random(7);
+        StringJoiner features = new StringJoiner(",", "{\"features\": [", "]}");
+        LocalDateTime now = LocalDateTime.now(ZONE);
+        for (int i = 0; i < 40; i++) {
+            // Every tenth of the roadworks has ended, and as many have no end.
+            String end = i % 10 == 1 ? "null" : '"' + FORMAT.format(now.plusDays(i % 10 == 0 ? -1 : i)) + '"';
+            features.add(FEATURE.formatted(i, FORMAT.format(now.minusDays(2)), end, position(random, ", ")));
+        }
+        List<String> sites = Stream.generate(() -> "POINT (" + position(random, " ") + ")")
+                .limit(100)
+                .toList();
+
+        compareWithPostgis(new ObjectMapper().readTree(features.toString()), sites, 4, 36);
+    }
+
+    /** The clients move to the city's traffic detectors. Three of the roadworks have no point. */
+    @Test
+    void shouldDeliverTheRoadworksOfBerlin() throws Exception {
+        compareWithPostgis(feedOfToday(), sites(), 30, 228 - 30 - 3);
+    }
+
+    /** Returns a longitude and a latitude in a square of about 3 km. */
+    private static String position(Random random, String separator) {
+        return (13.4 + 0.045 * random.nextDouble()) + separator + (52.5 + 0.027 * random.nextDouble());
+    }
+
+    /**
+     * Publishes the feed in three ways, and moves the clients to the sites.
+     *
+     * @param ended the number of roadworks that have ended
+     * @param current the number of the other roadworks that have a point
+     */
+    private void compareWithPostgis(JsonNode feed, List<String> sites, long ended, long current) throws Exception {
         Map<String, Instant> ends = new HashMap<>();
         feed.get("features").forEach(each -> {
             JsonNode end = each.at("/properties/validity/to");
@@ -106,11 +145,14 @@ class RoadworksIT {
                             .retain(true)
                             .build());
             assertThat(cluster.count("hereabouts.edge.devices.skipped")).isZero();
-            replay(feed, "kafka", KafkaPublicationSink.open(cluster.kafka, cluster.topics));
-            replay(
-                    feed,
-                    "mqtt",
-                    MqttPublicationSink.open(new MqttAddress("127.0.0.1", port), 100, Duration.ofSeconds(30)));
+            MqttAddress edge = new MqttAddress("127.0.0.1", port);
+            assertThat(List.of(
+                            replay(feed, "kafka", KafkaPublicationSink.open(cluster.kafka, cluster.topics)),
+                            replay(feed, "mqtt", MqttPublicationSink.open(edge, 100, Duration.ofSeconds(30)))))
+                    .allSatisfy(report -> {
+                        assertThat(report.warnings()).containsEntry("ended", ended);
+                        assertThat(report.acknowledged()).isEqualTo(current);
+                    });
 
             List<MqttTestClient> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
@@ -167,14 +209,11 @@ class RoadworksIT {
     }
 
     /** Replays the feed with a geofence on each message. The roadworks without a point make its one line a bad line. */
-    private void replay(JsonNode feed, String topic, PublicationSink sink) throws Exception {
+    private ReplayReport replay(JsonNode feed, String topic, PublicationSink sink) throws Exception {
         Path file = Files.writeString(directory.resolve("feed.ndjson"), feed.toString());
         RowMapping mapping = RowMapping.parse("{retain: true, " + KEYS.formatted(topic, "AROUND (500)") + "}");
         try (sink) {
-            ReplayReport report =
-                    Replay.run(ReplayConfig.of(List.of(file), mapping), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
-            assertThat(report.warnings()).containsEntry("ended", 30L);
-            assertThat(report.acknowledged()).isEqualTo(228 - 30 - 3);
+            return Replay.run(ReplayConfig.of(List.of(file), mapping), sink, PaceClock.SYSTEM, ReplayProgress.SILENT);
         }
     }
 

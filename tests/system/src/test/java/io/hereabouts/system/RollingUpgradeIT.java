@@ -9,6 +9,7 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.testkit.process.Launcher;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -101,8 +102,10 @@ class RollingUpgradeIT {
     }
 
     private ChildProcess start(String component, Release release, String... settings) {
-        return cluster.add(
-                cluster.jvm(component, settings).classPath(release.classPath()).start());
+        return cluster.add(Launcher.command(release.home(), component)
+                .heap(256)
+                .settings(cluster.settingsByKey(settings))
+                .start());
     }
 
     private static Map<String, Long> drops(List<ChildProcess> edges) throws Exception {

@@ -23,15 +23,18 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,23 +256,57 @@ class StandingMessagesIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void shouldTellEachBusAboutEachDistrictThatItEnters(boolean isEdgeKilled) throws Exception {
+        List<PhysicalEntity> zones = Cluster.CITY.entities().stream()
+                .filter(entity -> entity.id().value().startsWith("zone/"))
+                .toList();
+        Random random = new Random(7);
+        Map<String, List<Location>> trips = new HashMap<>();
+        for (int bus = 0; bus < 30; bus++) {
+            // A bus reports 20 times from each zone, so that its trip lasts until the edge is killed.
+            trips.put(
+                    "bus" + bus,
+                    random.ints(12, 0, zones.size())
+                            .mapToObj(zone -> zones.get(zone).geometry().getInteriorPoint())
+                            .flatMap(point -> IntStream.range(0, 20)
+                                    .mapToObj(i -> new Location(point.getX() + i * 1e-5, point.getY())))
+                            .toList());
+        }
+
+        assertThat(driveThrough(zones, trips, isEdgeKilled)).isGreaterThan(250);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("real-data")
     void shouldTellEachOfAustinsBusesAboutEachDistrictThatItEnters(boolean isEdgeKilled) throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
-        Map<String, List<String[]>> trips = Austin.day(austin).stream().collect(Collectors.groupingBy(row -> row[0]));
-        Set<String> expected = new HashSet<>();
+        Map<String, List<Location>> trips = Austin.day(austin).stream()
+                .collect(Collectors.groupingBy(
+                        row -> row[0], Collectors.mapping(StandingMessagesIT::locationOf, Collectors.toList())));
         stack.kafka.world.apply(ChangeSet.upsert(districts));
+
+        assertThat(driveThrough(districts, trips, isEdgeKilled)).isEqualTo(1_317);
+    }
+
+    /**
+     * Retains a warning for each district, and checks that each bus gets the warnings of exactly the districts on its
+     * trip. Returns the number of pairs of a bus and a warning.
+     */
+    private int driveThrough(List<PhysicalEntity> districts, Map<String, List<Location>> trips, boolean isEdgeKilled)
+            throws Exception {
+        Set<String> expected = new HashSet<>();
         for (PhysicalEntity district : districts) {
             String id = district.id().value();
             await().ignoreExceptions().untilAsserted(() -> retain(id, id, "geofence", "ENTITY (" + id + ")"));
             PreparedGeometry area = PreparedGeometryFactory.prepare(district.geometry());
             trips.forEach((bus, trip) -> {
-                if (trip.stream().anyMatch(row -> area.covers(locationOf(row).point()))) {
+                if (trip.stream().anyMatch(location -> area.covers(location.point()))) {
                     expected.add(bus + " " + id);
                 }
             });
         }
-        assertThat(expected).hasSize(1_317);
 
         ChildProcess victim = isEdgeKilled ? stack.kafka.startEdgeProcess("victim") : null;
         stack.kafka.proxy.redirect(victim == null ? stack.kafka.east.port() : victim.port("mqtt"), false);
@@ -300,6 +337,7 @@ class StandingMessagesIT {
 
         await().untilAsserted(() ->
                 assertThat(Sets.symmetricDifference(expected, received)).isEmpty());
+        return expected.size();
     }
 
     private static Location locationOf(String[] position) {
@@ -307,12 +345,9 @@ class StandingMessagesIT {
     }
 
     /** Reports each position when the previous one has been acknowledged. */
-    private static CompletableFuture<Void> drive(MqttTestClient bus, Iterator<String[]> trip) {
+    private static CompletableFuture<Void> drive(MqttTestClient bus, Iterator<Location> trip) {
         return trip.hasNext()
-                ? bus.publishAsync(
-                                "hereabouts/location",
-                                1,
-                                locationOf(trip.next()).toString())
+                ? bus.publishAsync("hereabouts/location", 1, trip.next().toString())
                         .thenCompose(ack -> drive(bus, trip))
                 : CompletableFuture.completedFuture(null);
     }

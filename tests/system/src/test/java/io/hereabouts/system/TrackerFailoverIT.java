@@ -86,7 +86,7 @@ class TrackerFailoverIT {
               dispatch: {events: 'depots/#', url: 'http://127.0.0.1:%d/'}
             """;
 
-    /** The least time for which a receiver is down after the kill. {@code ./verify full} sets five minutes. */
+    /** The least time for which a receiver is down after the kill. {@code -Plong} sets five minutes. */
     private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("hereabouts.webhook.outage-seconds", 0));
 
     private static final PhysicalEntity DEPOT = new PhysicalEntity(
@@ -288,7 +288,7 @@ class TrackerFailoverIT {
     void shouldReportEachEncounterWithTwoTrackersThroughAKillAndAnExpansion() throws Exception {
         startStack("collections: {" + NEAR_TRUCKS + "}", List.of());
         ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
-                .arguments("data=" + directory.resolve("victim"))
+                .settings(Map.of("data", directory.resolve("victim")))
                 .start());
         stack.startTracker(cluster.meters);
         Http victimsEndpoint = new Http(victim.port("http"));
@@ -398,7 +398,7 @@ class TrackerFailoverIT {
         ApiClient api =
                 new ApiClient(stack.startConsole(new SimpleMeterRegistry()).url(), "Accept", "*/*");
         ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
-                .arguments("data=" + directory.resolve("victim"))
+                .settings(Map.of("data", directory.resolve("victim")))
                 .start());
         stack.startTracker(cluster.meters);
         Http victimsEndpoint = new Http(victim.port("http"));

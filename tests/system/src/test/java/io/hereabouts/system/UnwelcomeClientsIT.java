@@ -5,20 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.CommandResult;
-import io.hereabouts.cli.Hereabouts;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Http;
-import io.hereabouts.testkit.process.Jvm;
+import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.StalledConnections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,16 +57,12 @@ class UnwelcomeClientsIT {
         settings.putAll(Map.of("data", directory.resolve("data"), "security.file", security, "kafka.port", kafka));
         settings.putAll(Map.of("mqtt.listeners", "tcp,tls", "mqtt.port", mqtt, "mqtt.tls.port", tls));
         settings.putAll(Map.of("http.port", http, "console.port", console));
-        Jvm jvm = Jvm.of("up", Hereabouts.class)
-                .small(512)
-                .options(List.of("-Dlogback.configurationFile=hereabouts-logback.xml"))
+        up = Launcher.command("up")
+                .settings(settings)
                 .quiet()
                 .wrapper(List.of("bash", "-c", "ulimit -n " + FILE_DESCRIPTORS + " && exec \"$@\"", "bash"))
-                .arguments("up");
-        settings.forEach((key, value) -> jvm.arguments("--set", key + "=" + value));
-        up = jvm.start();
-        await().atMost(Duration.ofMinutes(3)).failFast(() -> !up.isAlive()).until(() -> up.output()
-                .contains("console: http"));
+                .start()
+                .awaitReady();
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -20,9 +21,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A child JVM, started by {@link Jvm}, that a test can pause, terminate and kill. The child uses {@link ParentProcess}
- * to report that it is ready or has failed. Its other output is forwarded to {@link System#err} of this JVM.
- * {@link #close} kills the child. Thread-safe.
+ * A child JVM, started by {@link Jvm}, that a test can pause, terminate and kill. A main class of the tests uses {@link
+ * ParentProcess} to report that it is ready or has failed. For a command of the {@link Launcher}, both are read from
+ * what it prints for its user. The output is forwarded to {@link System#err} of this JVM. {@link #close} kills the
+ * child. Thread-safe.
  */
 public final class ChildProcess implements AutoCloseable {
 
@@ -60,7 +62,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Waits up to two minutes until the child calls {@link ParentProcess#reportReady}.
+     * Waits up to two minutes until the child is ready.
      *
      * @throws IllegalStateException if the child fails, exits or times out first; the child is then killed
      */
@@ -70,6 +72,8 @@ public final class ChildProcess implements AutoCloseable {
             return this;
         } catch (ExecutionException e) {
             kill();
+            // The reason may still be on its way through standard error.
+            openStreams.await();
             throw new IllegalStateException(
                     jvm.name() + (failure.isEmpty() ? " exited before it was ready" : " did not start: " + failure), e);
         } catch (TimeoutException e) {
@@ -98,8 +102,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Waits up to two minutes until the child has exited with code 1. Returns the reason that it passed to
-     * {@link ParentProcess#reportFailure}.
+     * Waits up to two minutes until the child has exited with code 1, and returns the reason that it has given.
      */
     public String awaitFailure() throws InterruptedException {
         int exitCode = awaitExit(START_TIMEOUT);
@@ -235,7 +238,14 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     private void readStandardOutput() {
+        Map<String, String> announced = new HashMap<>();
         read(process.getInputStream(), line -> {
+            if (jvm.isLauncher() && !endpoints.isDone()) {
+                announced.putAll(Launcher.ports(line));
+                if (Launcher.announcesReadiness(line)) {
+                    endpoints.complete(announced);
+                }
+            }
             if (line.startsWith(ParentProcess.READY)) {
                 endpoints.complete(ParentProcess.parseReport(line));
             } else if (line.startsWith(ParentProcess.REPLY)) {
@@ -251,7 +261,12 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     private void readStandardError() {
-        read(process.getErrorStream(), System.err::println);
+        read(process.getErrorStream(), line -> {
+            if (jvm.isLauncher()) {
+                Launcher.error(line).ifPresent(message -> failure = message);
+            }
+            System.err.println(line);
+        });
     }
 
     private void read(InputStream stream, Consumer<String> listener) {

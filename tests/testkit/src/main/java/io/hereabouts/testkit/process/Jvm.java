@@ -5,28 +5,38 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Builds the command for a {@link ChildProcess}: a main class, by default with the class path and the environment of
- * this JVM. Not thread-safe.
+ * Builds the command for a {@link ChildProcess}, which has the environment of this JVM. The child is either a command
+ * of the {@link Launcher}, or a main class that by default has the class path of this JVM. Either kind exits when it
+ * runs out of memory. Not thread-safe.
  */
 public final class Jvm {
 
+    private static final String OPTIONS_VARIABLE = "HEREABOUTS_JAVA_OPTS";
+
     private final String name;
-    private final String mainClass;
+
+    /** The name of the main class, or the path of the launcher. */
+    private final String program;
+
+    private final boolean isLauncher;
     private final List<String> options = new ArrayList<>();
     private final List<String> arguments = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>(System.getenv());
     private final ProcessBuilder builder = new ProcessBuilder();
     private String classPath = System.getProperty("java.class.path");
     private List<String> wrapper = List.of();
     private boolean quiet;
 
-    private Jvm(String name, String mainClass) {
+    private Jvm(String name, String program, boolean isLauncher) {
         this.name = name;
-        this.mainClass = mainClass;
+        this.program = program;
+        this.isLauncher = isLauncher;
     }
 
     /**
@@ -40,7 +50,11 @@ public final class Jvm {
 
     /** Returns a builder for a JVM whose main class is given by name, because it is not available at compile time. */
     public static Jvm of(String name, String mainClass) {
-        return new Jvm(name, mainClass);
+        return new Jvm(name, mainClass, false);
+    }
+
+    static Jvm ofLauncher(String name, Path script) {
+        return new Jvm(name, script.toString(), true).options(List.of(Launcher.JAVA_OPTIONS));
     }
 
     /**
@@ -48,11 +62,12 @@ public final class Jvm {
      * this for benchmarks, because it turns off the optimizing compiler. The root POM explains the options.
      */
     public Jvm small(int heapMegabytes) {
-        return options(List.of(
-                "-Xmx" + heapMegabytes + "m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:ReservedCodeCacheSize=240m"));
+        return heap(heapMegabytes)
+                .options(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:ReservedCodeCacheSize=240m"));
+    }
+
+    public Jvm heap(int megabytes) {
+        return options(List.of("-Xmx" + megabytes + "m"));
     }
 
     public Jvm options(Collection<String> more) {
@@ -68,9 +83,12 @@ public final class Jvm {
         return this;
     }
 
-    /** Appends an argument {@code key=value} for each setting; see {@link ParentProcess#parseSettings}. */
-    public Jvm settings(Map<String, String> settings) {
-        settings.forEach((key, value) -> arguments.add(key + "=" + value));
+    /**
+     * Appends an argument for each setting: {@code --set=key=value} for the launcher, and otherwise {@code key=value},
+     * which {@link ParentProcess#parseSettings} reads.
+     */
+    public Jvm settings(Map<String, ?> settings) {
+        settings.forEach((key, value) -> arguments.add((isLauncher ? "--set=" : "") + key + "=" + value));
         return this;
     }
 
@@ -86,17 +104,17 @@ public final class Jvm {
 
     /** Adds variables to the child's environment. */
     public Jvm environment(Map<String, String> variables) {
-        builder.environment().putAll(variables);
+        environment.putAll(variables);
         return this;
     }
 
     /** Removes the environment variables whose names match from the child's environment. */
     public Jvm withoutEnvironment(Predicate<String> names) {
-        builder.environment().keySet().removeIf(names);
+        environment.keySet().removeIf(names);
         return this;
     }
 
-    /** Sets a command that precedes {@code java} and must {@code exec} it, such as a shell that sets a limit. */
+    /** Sets a command that precedes the program and must {@code exec} it, such as a shell that sets a limit. */
     public Jvm wrapper(List<String> command) {
         wrapper = List.copyOf(command);
         return this;
@@ -117,9 +135,20 @@ public final class Jvm {
     /** Starts a process and does not wait for it. */
     public ChildProcess start() {
         List<String> command = new ArrayList<>(wrapper);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath, mainClass));
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        String javaHome = System.getProperty("java.home");
+        if (isLauncher) {
+            builder.environment().put("JAVA_HOME", javaHome);
+            builder.environment()
+                    .merge(OPTIONS_VARIABLE, String.join(" ", options), (given, ours) -> given + " " + ours);
+            command.add(program);
+        } else {
+            command.add(Path.of(javaHome, "bin", "java").toString());
+            command.add("-XX:+ExitOnOutOfMemoryError");
+            command.addAll(options);
+            command.addAll(List.of("-cp", classPath, program));
+        }
         command.addAll(arguments);
         try {
             return ChildProcess.watch(this, builder.command(command).start());
@@ -130,6 +159,10 @@ public final class Jvm {
 
     String name() {
         return name;
+    }
+
+    boolean isLauncher() {
+        return isLauncher;
     }
 
     boolean isQuiet() {
