@@ -103,8 +103,9 @@ final class TrackerTopology {
         // With this policy, the consumer continues at the divergent offset after a log truncation. With a policy on the
         // source node, Kafka Streams would instead process the whole partition again.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
-        // If a tracker is killed, its partitions are assigned to other trackers only after this timeout.
-        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG), 10_000);
+        s.put(
+                StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG),
+                config.kafka().sessionTimeoutMillis());
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);
         // Before a task is restored, the consumer requests the changelog's offsets, and these requests wait behind a
         // fetch.

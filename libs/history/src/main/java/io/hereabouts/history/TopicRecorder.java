@@ -88,7 +88,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         this.monitor = monitor;
         Map<String, Object> settings = config.kafka().committedConsumer(monitor.clientId());
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic.group());
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, config.kafka().sessionTimeoutMillis());
         settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_BATCH_BYTES);
         // Few large fetches take less CPU time away from deliveries than many small fetches.
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, topic.isEvents() ? 1 : 1 << 20);

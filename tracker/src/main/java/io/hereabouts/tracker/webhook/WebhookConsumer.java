@@ -95,7 +95,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
         Map<String, Object> kafka =
                 settings.kafka().committedConsumer("hereabouts-webhook-" + rule.name() + "-" + since);
         kafka.put(ConsumerConfig.GROUP_ID_CONFIG, webhook.group(settings.topics()));
-        kafka.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+        kafka.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, settings.kafka().sessionTimeoutMillis());
         kafka.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
         kafka.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_BYTES);
         kafka.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, MAX_BYTES / 4);

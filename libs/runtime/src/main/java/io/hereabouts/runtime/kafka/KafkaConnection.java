@@ -130,6 +130,15 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
         return c;
     }
 
+    /**
+     * Returns the {@code session.timeout.ms} of the consumers of trackers, recorders and webhooks: 10 s, unless the
+     * settings have {@code consumer.session.timeout.ms}. If a process is killed, its partitions are assigned to other
+     * processes only after this time, so Kafka's default of 45 s would be too long.
+     */
+    public String sessionTimeoutMillis() {
+        return settings.getOrDefault("consumer." + ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, "10000");
+    }
+
     private Map<String, Object> only(String prefix) {
         Map<String, Object> only = new HashMap<>();
         settings.forEach((key, value) -> {
