@@ -21,12 +21,19 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param prefix the prefix of every name; {@code hereabouts.} by default
  * @param generation the generation of {@code publications} and {@code filters} to which this instance refers
  * @param entityPartitions the partition count of {@code entities}, {@code state} and {@code events}; at least 1
+ * @param fixedPartitions the partition count of {@code interests} and {@code retained}, which no setting changes. It is
+ *     12, except in tests.
  * @param replicationFactor at least 1
  * @param retention the retention with which Kafka topics are created or changed; deliveries get seven times as long.
  *     A running process must ask Kafka instead, because the retention of a Kafka topic can change at any time.
  */
 public record TopicCatalogue(
-        String prefix, Generation generation, int entityPartitions, short replicationFactor, Duration retention) {
+        String prefix,
+        Generation generation,
+        int entityPartitions,
+        int fixedPartitions,
+        short replicationFactor,
+        Duration retention) {
 
     /** The {@code max.message.bytes} of the Kafka topics for deliveries. */
     private static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
@@ -65,9 +72,7 @@ public record TopicCatalogue(
      */
     private static final int DELIVERY_RETENTION_FACTOR = 7;
 
-    private static final int INTEREST_PARTITIONS = 12;
-
-    private static final int RETAINED_PARTITIONS = 12;
+    private static final int FIXED_PARTITIONS = 12;
 
     /** The size limit in {@code retained}: the largest publication plus a key with a topic name of 65,535 bytes. */
     private static final String MAX_RETAINED_BYTES = String.valueOf(2_097_152 + 131_072);
@@ -95,7 +100,7 @@ public record TopicCatalogue(
      *     and {@code events}
      */
     public TopicCatalogue(String prefix, int partitions, short replicationFactor, Duration retention) {
-        this(prefix, Generation.first(partitions), partitions, replicationFactor, retention);
+        this(prefix, Generation.first(partitions), partitions, FIXED_PARTITIONS, replicationFactor, retention);
     }
 
     /** Returns a catalog with the default prefix, one replica, and a retention of one day. */
@@ -107,7 +112,7 @@ public record TopicCatalogue(
      * Returns a copy of this catalog that refers to the {@code publications} and {@code filters} of another generation.
      */
     public TopicCatalogue at(Generation other) {
-        return new TopicCatalogue(prefix, other, entityPartitions, replicationFactor, retention);
+        return new TopicCatalogue(prefix, other, entityPartitions, fixedPartitions, replicationFactor, retention);
     }
 
     /** Returns the partition count of {@code publications} and {@code filters} in this catalog's generation. */
@@ -309,7 +314,7 @@ public record TopicCatalogue(
     public List<TopicSpec> fixed() {
         List<TopicSpec> all = new ArrayList<>(ofGeneration());
         all.addAll(List.of(
-                new TopicSpec(interests(), INTEREST_PARTITIONS, compact(Map.of())),
+                new TopicSpec(interests(), fixedPartitions, compact(Map.of())),
                 new TopicSpec(
                         entities(),
                         entityPartitions,
@@ -330,7 +335,7 @@ public record TopicCatalogue(
                                 "3600000"))),
                 new TopicSpec(
                         retained(),
-                        RETAINED_PARTITIONS,
+                        fixedPartitions,
                         // Segments are small because replaced messages take disk space until their segment is closed.
                         compact(Map.of(
                                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
