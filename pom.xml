@@ -71,13 +71,14 @@
     <test.jvm.args>-Xmx2g</test.jvm.args>
     <test.timeout.seconds>600</test.timeout.seconds>
     <it.timeout.seconds>3600</it.timeout.seconds>
-    <!-- "mvn verify" runs the unit tests without the JUnit tag "extended", and the integration tests with the tag
-         "core". These tests need only a JDK. -->
+    <!-- "mvn verify" runs the unit tests without a JUnit tag, and the integration tests with the tag "core".
+         These tests need only a JDK. -->
     <unit.tags/>
-    <unit.excluded.tags>extended</unit.excluded.tags>
+    <unit.excluded.tags>extended,slow</unit.excluded.tags>
     <it.tags>core</it.tags>
     <it.excluded.tags>chaos,docker,helm,perf,real-data,release,slow</it.excluded.tags>
-    <!-- The number of test JVMs that run at a time. With more JVMs than cores, tests miss their timeouts. -->
+    <!-- The number of test JVMs of a module that run at a time. Two modules are built at a time (.mvn/maven.config),
+         because compiling and many integration tests leave a core idle. With more JVMs, tests miss their timeouts. -->
     <forkCount>2</forkCount>
     <!-- The Kafka broker does not start in a Turkish locale, where the upper case of "i" is not "I". -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
@@ -570,6 +571,7 @@
       <!-- ./verify full uses this profile, and selects the tags of the integration tests that CI leaves out. -->
       <id>full</id>
       <properties>
+        <unit.tags>slow</unit.tags>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
         <errorprone.scope>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*</errorprone.scope>
@@ -718,7 +720,8 @@
           -Dhereabouts.retained.rounds=420 -Dhereabouts.world.swaps=100
           -Dhereabouts.chaos.rate=300 -Dhereabouts.chaos.devices=5000 -Dhereabouts.chaos.moves=1000
           -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300
-          -Dhereabouts.history.outage-seconds=300</test.jvm.args>
+          -Dhereabouts.history.outage-seconds=300 -Dhereabouts.agreement.seeds=100 -Dhereabouts.requests.seeds=300
+          -Dhereabouts.retained.seeds=400 -Dhereabouts.resolver.seeds=400 -Dhereabouts.sessions.seeds=12</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

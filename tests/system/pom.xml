@@ -238,6 +238,14 @@
       <properties>
         <test.compiler.level>4</test.compiler.level>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- This module waits for perf, whose chaos tests and benchmarks need the machine to themselves. -->
+          <groupId>io.hereabouts</groupId>
+          <artifactId>hereabouts-perf</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <!-- Writes the coverage of all modules by all tests to target/site/jacoco-aggregate. -->
       <build>
         <plugins>

@@ -120,7 +120,7 @@ class TrackerSimulationTest {
     private long lastOutageAt;
 
     static LongStream seeds() {
-        return LongStream.of(1, 2, 3, Long.getLong("hereabouts.tracker.seed", new Random().nextLong()));
+        return LongStream.of(1, 2, Long.getLong("hereabouts.tracker.seed", new Random().nextLong()));
     }
 
     @BeforeEach

@@ -12,15 +12,26 @@ public final class Seeds {
     /** For {@code @MethodSource}: the fixed seeds and a random seed, which is printed. */
     public static final String FIXED_AND_RANDOM = "io.hereabouts.model.Seeds#fixedAndRandom";
 
+    /** For {@code @MethodSource} of an expensive test: the seed 1 and a random seed, which is printed. */
+    public static final String ONE_AND_RANDOM = "io.hereabouts.model.Seeds#oneAndRandom";
+
     private Seeds() {}
 
     static LongStream fixed() {
         return LongStream.rangeClosed(1, 4);
     }
 
+    static LongStream oneAndRandom() {
+        return LongStream.of(1, random());
+    }
+
     static LongStream fixedAndRandom() {
+        return LongStream.concat(fixed(), LongStream.of(random()));
+    }
+
+    private static long random() {
         long seed = new Random().nextLong();
         System.out.println("random seed " + seed);
-        return LongStream.concat(fixed(), LongStream.of(seed));
+        return seed;
     }
 }

@@ -36,7 +36,7 @@ public abstract class WorldChangesContract {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("extended")
+    @Tag("slow")
     void shouldMeanTheSameUntilTheFootprintIsTouched(long seed) throws Exception {
         compare(seed);
     }

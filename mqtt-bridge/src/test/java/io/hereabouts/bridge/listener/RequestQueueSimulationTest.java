@@ -110,7 +110,9 @@ class RequestQueueSimulationTest {
     }
 
     static LongStream furtherSeeds() {
-        return LongStream.concat(LongStream.range(6, 150), LongStream.of(new Random().nextLong()));
+        return LongStream.concat(
+                LongStream.range(6, Long.getLong("hereabouts.requests.seeds", 30)),
+                LongStream.of(new Random().nextLong()));
     }
 
     @ParameterizedTest(name = "seed {0}")

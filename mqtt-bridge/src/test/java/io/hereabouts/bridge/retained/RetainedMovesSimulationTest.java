@@ -111,7 +111,7 @@ class RetainedMovesSimulationTest {
     private Random random = new Random(0);
 
     static LongStream seeds() {
-        return LongStream.range(0, 200);
+        return LongStream.range(0, Long.getLong("hereabouts.retained.seeds", 50));
     }
 
     @ParameterizedTest

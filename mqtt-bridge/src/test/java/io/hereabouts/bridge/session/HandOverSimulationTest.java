@@ -95,7 +95,7 @@ class HandOverSimulationTest {
     private static IntStream seeds() {
         return IntStream.range(
                 Integer.getInteger("hereabouts.sessions.seed", 0),
-                Integer.getInteger("hereabouts.sessions.seeds", 2 * Faults.values().length));
+                Integer.getInteger("hereabouts.sessions.seeds", Faults.values().length));
     }
 
     static Stream<Arguments> runs() {

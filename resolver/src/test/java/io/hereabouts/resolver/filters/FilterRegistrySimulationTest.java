@@ -39,7 +39,8 @@ class FilterRegistrySimulationTest {
     static LongStream seeds() {
         long seed = Long.getLong("hereabouts.resolver.seed", new Random().nextLong());
         System.out.println("FilterRegistrySimulationTest: random seed " + seed);
-        return LongStream.concat(LongStream.rangeClosed(1, 200), LongStream.of(seed));
+        return LongStream.concat(
+                LongStream.rangeClosed(1, Long.getLong("hereabouts.resolver.seeds", 50)), LongStream.of(seed));
     }
 
     @ParameterizedTest

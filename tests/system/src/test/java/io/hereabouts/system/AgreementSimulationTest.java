@@ -89,7 +89,7 @@ class AgreementSimulationTest implements Agreement.Api {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(2, Long.getLong("hereabouts.agreement.seeds", 50));
+        return LongStream.rangeClosed(2, Long.getLong("hereabouts.agreement.seeds", 10));
     }
 
     @ParameterizedTest(name = "seed {0}")

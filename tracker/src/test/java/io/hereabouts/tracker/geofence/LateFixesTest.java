@@ -172,7 +172,7 @@ class LateFixesTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void shouldReportEachEventOnceForABufferThatIsTooLargeToWait() throws Exception {
         fix(0, SEA);
         fix(200, B);

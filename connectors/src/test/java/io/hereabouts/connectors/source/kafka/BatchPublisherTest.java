@@ -133,7 +133,7 @@ class BatchPublisherTest {
         BatchPublisher publisher =
                 publisherOf(SourceRecordsTest.records(mapping, false, null, UserPropertyNames.DEFAULT));
         // Each record gives about 1 MB of publications, so the batch has more than two parts of 16 MiB.
-        String list = Collections.nCopies(100, "{\"id\":1,\"x\":\"" + "x".repeat(9_000) + "\"}")
+        String list = Collections.nCopies(10, "{\"id\":1,\"x\":\"" + "x".repeat(90_000) + "\"}")
                 .toString();
         publisher.add(
                 IntStream.range(0, 40).mapToObj(offset -> record(offset, list)).toList());
@@ -141,16 +141,16 @@ class BatchPublisherTest {
 
         assertThatThrownBy(() -> publisher.flush(false)).isInstanceOf(KafkaException.class);
         int firstPart = (int) count("published");
-        assertThat(firstPart).isBetween(1_000, 2_000);
+        assertThat(firstPart).isBetween(100, 200);
 
         flushesUntilOutage = Integer.MAX_VALUE;
         assertThat(publisher.flush(false)).hasSize(40);
-        assertThat(opened.get(1).sent).hasSize(4_000 - firstPart);
+        assertThat(opened.get(1).sent).hasSize(400 - firstPart);
         assertThat(opened.stream()
                         .flatMap(sink -> sink.sent.stream())
                         .map(Publication::getPublicationId)
                         .distinct())
-                .hasSize(4_000);
+                .hasSize(400);
     }
 
     @Test

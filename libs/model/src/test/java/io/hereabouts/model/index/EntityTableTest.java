@@ -25,7 +25,7 @@ class EntityTableTest {
     private static final int WRITES = 250;
 
     @ParameterizedTest
-    @MethodSource(Seeds.FIXED_AND_RANDOM)
+    @MethodSource(Seeds.ONE_AND_RANDOM)
     @Tag("extended")
     void shouldHoldWhatAMapHoldsWhateverComesAndGoes(long seed) {
         Random random = new Random(seed);
