@@ -19,6 +19,7 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,9 +29,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the way of a message from its publisher through Kafka to the subscribers of one edge. */
 class DeliveryIT {
@@ -41,14 +42,21 @@ class DeliveryIT {
     private static final long OWNER = 1_000;
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(stack -> stack.edge("e"));
 
-    private final ScriptedPipeline pipeline = stack.pipeline();
-    private final Edge edge = stack.edge("e");
+    private EdgeStack stack;
+    private ScriptedPipeline pipeline;
+    private Edge edge;
+    private String topic;
 
     @BeforeEach
-    void define() {
+    void start() {
+        stack = STACK.get();
+        edge = stack.startedEdge("e");
+        topic = stack.name("t");
+        pipeline = stack.pipeline();
+        pipeline.reset();
         pipeline.define(N, "x", "d/1");
         pipeline.owner = OWNER;
     }
@@ -69,7 +77,7 @@ class DeliveryIT {
         assertThat(records).hasSize(1);
         Publication publication = Framing.decode(records.get(0).value(), Publication.class);
         assertThat(publication.getTopic()).isEqualTo("a/b");
-        assertThat(publication.getPublisher()).isEqualTo("car");
+        assertThat(publication.getPublisher()).isEqualTo(stack.name("car"));
         assertThat(publication.getEdge()).isEqualTo("e");
         assertThat(publication.getQos()).isEqualTo(1);
         assertThat(publication.getMessageExpiryInterval()).isNull();
@@ -117,8 +125,8 @@ class DeliveryIT {
         near.subscribe("#", QOS_1, "neighborhood", ZONE);
         witness.subscribe("$SYS/#", QOS_1, "neighborhood", ZONE);
         pipeline.route = false;
-        for (String topic : List.of("$SYS/b", "a/b")) {
-            write(TestPublications.publication(topic, topic, 1, topic).build());
+        for (String name : List.of("$SYS/b", "a/b")) {
+            write(TestPublications.publication(name, name, 1, name).build());
         }
 
         for (var record : lastPublications("x", 2)) {
@@ -143,11 +151,11 @@ class DeliveryIT {
     @Test
     void shouldTakeTheTimeInKafkaOffTheExpiry() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ZONE);
+        client.subscribe(topic, QOS_1, "neighborhood", ZONE);
         pipeline.route = false;
         for (int seconds : List.of(1, 600)) {
             client.blocking()
-                    .publish(MqttPackets.message("t", QOS_1, seconds + " s", "entity", "x")
+                    .publish(MqttPackets.message(topic, QOS_1, seconds + " s", "entity", "x")
                             .extend()
                             .messageExpiryInterval(seconds)
                             .build());
@@ -166,10 +174,10 @@ class DeliveryIT {
     @Test
     void shouldDropDuplicatesAndWhatAFencedOwnerSends() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ZONE);
+        client.subscribe(topic, QOS_1, "neighborhood", ZONE);
         pipeline.route = false;
-        client.publish("t", QOS_1, "one", "entity", "x");
-        client.publish("t", QOS_1, "two", "entity", "x");
+        client.publish(topic, QOS_1, "one", "entity", "x");
+        client.publish(topic, QOS_1, "two", "entity", "x");
         List<ConsumerRecord<byte[], byte[]>> published = lastPublications("x", 2);
         ConsumerRecord<byte[], byte[]> one = published.get(0);
         ConsumerRecord<byte[], byte[]> two = published.get(1);
@@ -194,16 +202,16 @@ class DeliveryIT {
     void shouldSkipWhatIsInvalidInMqttAndContinue() {
         MqttTestClient client = stack.client(edge, "c");
         MqttTestClient other = stack.client(edge, "d");
-        client.subscribe("t/#", QOS_1, "neighborhood", ZONE);
-        other.subscribe("t/#", QOS_1, "neighborhood", ZONE);
+        client.subscribe(topic + "/#", QOS_1, "neighborhood", ZONE);
+        other.subscribe(topic + "/#", QOS_1, "neighborhood", ZONE);
         pipeline.send(E, "x", new byte[] {7});
-        write(foreign(3, "t/a", null, "v"));
-        write(foreign(1, "t/#", null, "v"));
-        write(foreign(1, "t/a", "answers/+", "v"));
-        write(foreign(1, "t/a", null, "\0"));
-        write(foreign(1, "t/a", "answers", "v"));
+        write(foreign(3, topic + "/a", null, "v"));
+        write(foreign(1, topic + "/#", null, "v"));
+        write(foreign(1, topic + "/a", "answers/+", "v"));
+        write(foreign(1, topic + "/a", null, "\0"));
+        write(foreign(1, topic + "/a", "answers", "v"));
         for (MqttTestClient each : List.of(client, other)) {
-            await().untilAsserted(() -> assertThat(each.payloads()).containsExactly("t/a answers v"));
+            await().untilAsserted(() -> assertThat(each.payloads()).containsExactly(topic + "/a answers v"));
             assertThat(each.disconnectCause()).isEmpty();
         }
         assertThat(stack.count("hereabouts.edge.ignored", "reason", "undecodable"))
@@ -222,11 +230,11 @@ class DeliveryIT {
     void shouldDeliverAtTheLowerOfBothQualitiesOfService() {
         for (MqttQos granted : MqttQos.values()) {
             MqttTestClient client = stack.client(edge, "granted-" + granted.getCode());
-            assertThat(client.subscribe("t", granted, "neighborhood", ZONE).getReasonCodes())
+            assertThat(client.subscribe(topic, granted, "neighborhood", ZONE).getReasonCodes())
                     .extracting(code -> code.getCode())
                     .containsExactly(granted.getCode());
             for (MqttQos published : MqttQos.values()) {
-                client.publish("t", published, "at " + published.getCode(), "entity", "x");
+                client.publish(topic, published, "at " + published.getCode(), "entity", "x");
             }
             await().untilAsserted(
                             () -> assertThat(client.payloads()).containsExactlyInAnyOrder("at 0", "at 1", "at 2"));
@@ -255,11 +263,11 @@ class DeliveryIT {
                 .applyRestrictions()
                 .send()
                 .join();
-        reader.subscribe("t", QOS_1, "neighborhood", ZONE);
+        reader.subscribe(topic, QOS_1, "neighborhood", ZONE);
         MqttTestClient publisher = stack.client(edge, "p");
-        publisher.subscribe("t", QOS_1);
+        publisher.subscribe(topic, QOS_1);
         for (String payload : List.of("1", "2", "x".repeat(1_000), "3", "4", "5")) {
-            publisher.publish("t", QOS_1, payload, "entity", "x");
+            publisher.publish(topic, QOS_1, payload, "entity", "x");
         }
 
         await("the edge has read all messages").until(() -> publisher.received().size() == 6);
@@ -283,13 +291,13 @@ class DeliveryIT {
         try (RawMqtt reader = new RawMqtt(edge.port())) {
             reader.connect(new byte[] {'r'}, "", "", receiveMaximumOf2);
             assertThat(reader.reason()).isZero();
-            reader.subscribe(RawMqtt.userProperties(1, "neighborhood", ZONE), "t", 1);
+            reader.subscribe(RawMqtt.userProperties(1, "neighborhood", ZONE), topic, 1);
             assertThat(reader.granted(1)).containsExactly(1);
-            publisher.publish("t", QOS_1, "withheld", "entity", "x");
+            publisher.publish(topic, QOS_1, "withheld", "entity", "x");
             byte[] withheld = reader.receiveQos1();
 
             for (int i = 0; i < 20; i++) {
-                publisher.publish("t", QOS_1, "m" + i, "entity", "x");
+                publisher.publish(topic, QOS_1, "m" + i, "entity", "x");
             }
 
             for (int i = 0; i < 20; i++) {
@@ -304,14 +312,14 @@ class DeliveryIT {
     void shouldCountWhatWasQueuedAndIsTooLargeForTheNextConnection() {
         try (MqttTestClient offline =
                 MqttTestClient.create(edge.port(), "reader").startSession(600)) {
-            offline.subscribe("t", QOS_1);
+            offline.subscribe(topic, QOS_1);
         }
         MqttTestClient publisher = stack.client(edge, "p");
         MqttTestClient witness = stack.client(edge, "witness");
-        witness.subscribe("t", QOS_1);
-        publisher.publish("t", QOS_1, "x".repeat(1_000));
-        publisher.publish("t", QOS_1, "x".repeat(1_000), "entity", "x");
-        publisher.publish("t", QOS_1, "small", "entity", "x");
+        witness.subscribe(topic, QOS_1);
+        publisher.publish(topic, QOS_1, "x".repeat(1_000));
+        publisher.publish(topic, QOS_1, "x".repeat(1_000), "entity", "x");
+        publisher.publish(topic, QOS_1, "small", "entity", "x");
         await().until(() -> witness.received().size() == 3);
 
         try (MqttTestClient reader = MqttTestClient.create(edge.port(), "reader")) {
@@ -333,7 +341,7 @@ class DeliveryIT {
     @Test
     void shouldStripReservedPropertiesAndPassTheOthersInOrder() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1);
+        client.subscribe(topic, QOS_1);
         List<String> properties = new ArrayList<>(List.of("k", "1", "k", "2"));
         for (String reserved :
                 List.of("neighborhood-id", "geofence-id", "publication-id", "detect", "kafka-topic", "messages-lost")) {
@@ -341,9 +349,9 @@ class DeliveryIT {
         }
         properties.addAll(List.of("k", "1"));
 
-        client.publish("t", QOS_1, "plain", properties.toArray(String[]::new));
+        client.publish(topic, QOS_1, "plain", properties.toArray(String[]::new));
         properties.addAll(List.of("entity", "x"));
-        client.publish("t", QOS_1, "spatial", properties.toArray(String[]::new));
+        client.publish(topic, QOS_1, "spatial", properties.toArray(String[]::new));
 
         await().untilAsserted(() -> assertThat(client.received()).hasSize(2));
         for (Mqtt5Publish publish : client.received()) {
@@ -358,12 +366,12 @@ class DeliveryIT {
     @Test
     void shouldKeepTheOrderOfAnEntityThroughPipelinedPublishes() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ZONE);
+        client.subscribe(topic, QOS_1, "neighborhood", ZONE);
         List<String> expected = new ArrayList<>();
         List<CompletableFuture<?>> acks = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             expected.add("m" + i);
-            acks.add(client.async().publish(MqttPackets.message("t", QOS_1, "m" + i, "entity", "x")));
+            acks.add(client.async().publish(MqttPackets.message(topic, QOS_1, "m" + i, "entity", "x")));
         }
         acks.forEach(CompletableFuture::join);
         await().untilAsserted(() -> assertThat(client.received()).hasSize(300));

@@ -10,38 +10,42 @@ import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.testkit.kafka.KafkaRecords;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.hereabouts.testkit.stack.SharedStack;
+import io.hereabouts.testkit.stack.TestStack;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A fixture that starts edges and clients. The Kafka broker is usually shared with other tests, but each stack has its
- * own Kafka topics. Each test creates a stack of its own.
+ * own Kafka topics. The tests of a class can use one stack through {@link #shared}.
  */
-public final class EdgeStack implements AutoCloseable {
+@SuppressWarnings("this-escape") // the constructor calls only a final method of TestStack
+public class EdgeStack extends TestStack {
+
+    /** The partition count of all Kafka topics that have more than one. Each partition takes time to create. */
+    private static final int PARTITIONS = 3;
 
     static {
         // Most conditions hold after a few milliseconds, but on a busy machine they can take many seconds.
@@ -51,9 +55,7 @@ public final class EdgeStack implements AutoCloseable {
 
     final KafkaConnection kafka;
     final TopicCatalogue topics;
-    final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final Deque<Runnable> closers = new ArrayDeque<>();
-    private final List<MqttTestClient> clients = new ArrayList<>();
+    private final Map<String, Edge> edges = new HashMap<>();
 
     private @Nullable ScriptedPipeline pipeline;
 
@@ -68,21 +70,50 @@ public final class EdgeStack implements AutoCloseable {
 
     /** Creates a stack that reaches the Kafka broker through the given connection, for example through a proxy. */
     EdgeStack(TestKafka broker, KafkaConnection kafka) {
-        closers.push(broker::close);
+        this(
+                broker,
+                kafka,
+                new TopicCatalogue(
+                        broker.prefix(),
+                        Generation.first(PARTITIONS),
+                        PARTITIONS,
+                        PARTITIONS,
+                        (short) 1,
+                        Duration.ofHours(1)));
+    }
+
+    private EdgeStack(TestKafka broker, KafkaConnection kafka, TopicCatalogue topics) {
+        super(broker.bootstrapServers(), topics.retained());
+        add(broker);
         this.kafka = kafka;
-        this.topics = new TopicCatalogue(broker.prefix(), 3, (short) 1, Duration.ofHours(1));
+        this.topics = topics;
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
             admin.create(topics.fixed());
         } catch (Exception e) {
+            close();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns a stack for all tests of a class, with a {@link #pipeline} and the edges that {@code setUp} starts. */
+    static SharedStack<EdgeStack> shared(Consumer<EdgeStack> setUp) {
+        return SharedStack.of(directory -> {
+            EdgeStack stack = new EdgeStack();
+            try {
+                stack.pipeline();
+                setUp.accept(stack);
+                return stack;
+            } catch (RuntimeException e) {
+                stack.close();
+                throw e;
+            }
+        });
     }
 
     /** Returns the stack's resolver and router, and starts them at the first call. */
     public ScriptedPipeline pipeline() {
         if (pipeline == null) {
-            pipeline = new ScriptedPipeline(kafka, topics);
-            closers.push(pipeline::close);
+            pipeline = add(new ScriptedPipeline(kafka, topics));
         }
         return pipeline;
     }
@@ -92,10 +123,15 @@ public final class EdgeStack implements AutoCloseable {
     }
 
     public Edge edge(String name, UnaryOperator<EdgeConfig.Builder> with) {
-        Edge edge = Edge.launch(
-                with.apply(EdgeConfig.builder(EdgeId.of(name), kafka, topics)).build(), registry);
-        closers.push(edge::close);
+        Edge edge = add(Edge.launch(
+                with.apply(EdgeConfig.builder(EdgeId.of(name), kafka, topics)).build(), meters));
+        edges.put(name, edge);
         return edge;
+    }
+
+    /** Returns the edge that was last started with this id. */
+    Edge startedEdge(String id) {
+        return Objects.requireNonNull(edges.get(id), () -> "no edge " + id + " was started");
     }
 
     /** Configures an edge that waits for Kafka until the given timeout. */
@@ -105,10 +141,15 @@ public final class EdgeStack implements AutoCloseable {
                 .heartbeat(Duration.ofMinutes(5));
     }
 
-    MqttTestClient client(Edge edge, String id) {
-        MqttTestClient client = MqttTestClient.connected(edge.port(), id);
-        clients.add(client);
-        return client;
+    /** Connects a client with the {@linkplain #name name} as its id, until the end of the test. */
+    MqttTestClient client(Edge edge, String name) {
+        return client(edge.port(), name);
+    }
+
+    /** Ends the session of this client id after the test, by a Clean Start without credentials. */
+    void endSessionAfterTest(Edge edge, String clientId) {
+        add((AutoCloseable)
+                () -> MqttTestClient.connected(edge.port(), clientId).close());
     }
 
     /** Returns a descriptor with one stage that selects detectors by the given reference. */
@@ -124,13 +165,6 @@ public final class EdgeStack implements AutoCloseable {
         } catch (InvalidDescriptorException e) {
             throw new IllegalArgumentException(e);
         }
-    }
-
-    /** Returns the sum of the matching counters of all edges. */
-    double count(String name, String... tags) {
-        return registry.find(name).tags(tags).counters().stream()
-                .mapToDouble(Counter::count)
-                .sum();
     }
 
     /** Returns the last value of each key of a compacted Kafka topic, in hexadecimal. Deleted keys are omitted. */
@@ -157,9 +191,9 @@ public final class EdgeStack implements AutoCloseable {
         return sessionKeys(SessionKey.WILL_PREFIX);
     }
 
-    private List<String> sessionKeys(String part) {
+    private List<String> sessionKeys(String... parts) {
         return table(topics.sessions()).keySet().stream()
-                .filter(key -> key.contains("\0" + part))
+                .filter(key -> Stream.of(parts).anyMatch(part -> key.contains("\0" + part)))
                 .toList();
     }
 
@@ -192,30 +226,30 @@ public final class EdgeStack implements AutoCloseable {
 
     /** Returns all records of a Kafka topic except probe records. */
     List<ConsumerRecord<byte[], byte[]>> records(String topic) {
-        List<ConsumerRecord<byte[], byte[]>> all = new ArrayList<>();
-        Map<String, Object> settings = kafka.consumer("test-reader");
-        // The wait is short because closing a consumer waits for its pending fetch.
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
-            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
-                    .map(p -> new TopicPartition(topic, p.partition()))
-                    .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (partitions.stream().anyMatch(p -> consumer.position(p) < ends.getOrDefault(p, 0L))) {
-                consumer.poll(Duration.ofMillis(100)).forEach(all::add);
-            }
-        }
-        all.removeIf(r -> Keys.isProbe(r.key()));
-        return all;
+        return KafkaRecords.readAll(kafka.bootstrapServers(), topic).stream()
+                .filter(record -> !Keys.isProbe(record.key()))
+                .toList();
     }
 
+    /**
+     * Adds the subscriptions and wills in Kafka, the interests of clients, and records that the pipeline could still
+     * route to the subscribers of the next test.
+     */
     @Override
-    public void close() {
-        clients.forEach(MqttTestClient::close);
-        while (!closers.isEmpty()) {
-            closers.pop().run();
+    protected List<String> leftovers() {
+        List<String> leftovers = super.leftovers();
+        if (pipeline != null) {
+            pipeline.interests().stream()
+                    .filter(interest -> !interest.topicFilter().value().equals("$hereabouts/access"))
+                    .forEach(interest -> leftovers.add("the interest " + interest));
         }
+        // This method is polled, so Kafka is asked only after the cheap checks have passed.
+        if (leftovers.isEmpty()) {
+            leftovers.addAll(sessionKeys(SessionKey.SUBSCRIPTION_PREFIX, SessionKey.WILL_PREFIX));
+            if (pipeline != null && !pipeline.hasCaughtUp()) {
+                leftovers.add("records that the pipeline has not processed");
+            }
+        }
+        return leftovers;
     }
 }

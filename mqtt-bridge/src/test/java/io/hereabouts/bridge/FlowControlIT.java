@@ -42,8 +42,8 @@ class FlowControlIT {
         MqttTestClient subscriber = stack.client(edge, "subscriber");
         subscriber.subscribe("t", MqttQos.AT_MOST_ONCE);
         MqttTestClient sensor = stack.client(edge, "sensor");
-        Gauge backlog = stack.registry.get("hereabouts.edge.backlog.bytes").gauge();
-        Gauge paused = stack.registry.get("hereabouts.edge.publishers.paused").gauge();
+        Gauge backlog = stack.meters.get("hereabouts.edge.backlog.bytes").gauge();
+        Gauge paused = stack.meters.get("hereabouts.edge.publishers.paused").gauge();
         List<String> payloads =
                 IntStream.range(0, 2_000).mapToObj(String::valueOf).toList();
         var released = new CompletableFuture<Void>();

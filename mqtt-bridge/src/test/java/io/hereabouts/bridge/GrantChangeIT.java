@@ -54,7 +54,7 @@ class GrantChangeIT {
     }
 
     private long recordsOf(String client) {
-        return secured.stack.records(secured.stack.topics.sessions()).stream()
+        return secured.records(secured.topics.sessions()).stream()
                 .filter(record -> new String(record.key(), UTF_8).contains(client))
                 .count();
     }
@@ -120,7 +120,7 @@ class GrantChangeIT {
             assertThat(device.received())
                     .flatMap(each -> MqttPackets.propertyValues(each, "neighborhood-id"))
                     .containsExactly("lots", "reused");
-            assertThat(secured.stack.count("hereabouts.edge.dropped", "reason", "not_authorized"))
+            assertThat(secured.count("hereabouts.edge.dropped", "reason", "not_authorized"))
                     .isEqualTo(4);
         }
     }

@@ -60,10 +60,7 @@ class HeldPubackIT {
                 assertThat(stack.count("hereabouts.edge.wills", "outcome", "disconnected"))
                         .as("wills that a normal DISCONNECT has discarded")
                         .isEqualTo(2);
-                assertThat(stack.registry
-                                .get("hereabouts.edge.sessions")
-                                .gauge()
-                                .value())
+                assertThat(stack.meters.get("hereabouts.edge.sessions").gauge().value())
                         .as("sessions that outlive their connections")
                         .isEqualTo(3);
             });

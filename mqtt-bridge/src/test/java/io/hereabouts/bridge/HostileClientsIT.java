@@ -17,12 +17,13 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.StalledConnections;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +34,9 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import javax.management.ObjectName;
 import org.assertj.core.api.ThrowingConsumer;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,12 +49,14 @@ class HostileClientsIT {
     private static final byte[] NO_PROPERTIES = {};
     private static final String ATTACKER = "192.0.2.66";
 
-    @AutoClose
+    @RegisterExtension
+    static final SharedStack<SecuredStack> STACK = SharedStack.of(SecuredStack::new);
+
     private SecuredStack secured;
 
     @BeforeEach
-    void start(@TempDir Path directory) {
-        secured = new SecuredStack(directory);
+    void start() {
+        secured = STACK.get();
     }
 
     private RawMqtt raw() throws IOException {
@@ -94,6 +96,7 @@ class HostileClientsIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldServeOthersWhileOneAddressFloodsTheEdgeWithConnects() throws Exception {
         Edge proxied = startProxiedEdge();
         int connects = 400;
@@ -139,7 +142,7 @@ class HostileClientsIT {
         othersAreServed();
         assertThat(secured.pipeline.requests)
                 .noneMatch(interest -> interest.toString().contains("smuggled"));
-        assertThat(secured.stack.records(secured.stack.topics.publications()))
+        assertThat(secured.records(secured.topics.publications()))
                 .noneMatch(record -> new String(record.value(), StandardCharsets.UTF_8).contains("smuggled"));
     }
 
@@ -186,7 +189,7 @@ class HostileClientsIT {
             assertThat(publisher.publishQos2(1, "traffic/alice/a", "vehicle/alice", "exactly once"))
                     .as("the same again, as long as there was no PUBREL")
                     .isZero();
-            assertThat(secured.stack.records(secured.stack.topics.publications()).stream()
+            assertThat(secured.records(secured.topics.publications()).stream()
                             .map(record -> new String(record.value(), StandardCharsets.UTF_8))
                             .filter(text -> text.contains("exactly once")))
                     .hasSize(1);
@@ -195,18 +198,15 @@ class HostileClientsIT {
 
     /** A login that fails because the keys cannot be fetched does not show that the client's token is invalid. */
     @Test
+    @OwnStack("changes the security file")
     void shouldNotRateLimitAnAddressWhileTheJwksIsUnavailable() throws Exception {
         String token = secured.issuer.token("carol", Instant.now().plusSeconds(600), "driver");
         secured.apply(secured.text().replace("jwks-file: keys.json", "jwks-url: http://localhost:1/keys.json"));
-        try {
-            for (int i = 0; i < 100; i++) {
-                try (RawMqtt client = raw()) {
-                    client.connect(utf8("carol"), "carol", token, NO_PROPERTIES);
-                    assertThat(client.reason()).as("CONNECT %d", i).isEqualTo(0x88);
-                }
+        for (int i = 0; i < 100; i++) {
+            try (RawMqtt client = raw()) {
+                client.connect(utf8("carol"), "carol", token, NO_PROPERTIES);
+                assertThat(client.reason()).as("CONNECT %d", i).isEqualTo(0x88);
             }
-        } finally {
-            secured.apply(secured.text());
         }
     }
 
@@ -272,7 +272,7 @@ class HostileClientsIT {
                 alice.subscribe("chat/x", MqttQos.AT_LEAST_ONCE);
                 alice.blocking()
                         .publish(message("traffic/alice/x", MqttQos.AT_LEAST_ONCE, "x", "entity", "vehicle/alice"));
-                assertThat(secured.stack.records(secured.stack.topics.publications()))
+                assertThat(secured.records(secured.topics.publications()))
                         .as("the publication of %.20s", id)
                         .anySatisfy(record -> assertThat(Framing.decode(record.value(), Publication.class)
                                         .getPublisher())
@@ -404,6 +404,7 @@ class HostileClientsIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldForgetRefusedConnects() throws Exception {
         Edge proxied = startProxiedEdge();
         int connects = 200;

@@ -107,11 +107,9 @@ class KafkaDownIT {
                         FaultProxy.to("localhost", Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
                 SecuredStack secured = new SecuredStack(
                         directory,
-                        new EdgeStack(
-                                broker,
-                                new KafkaConnection(
-                                        "127.0.0.1:" + proxy.port(),
-                                        Map.of("consumer.default.api.timeout.ms", "5000"))))) {
+                        broker,
+                        new KafkaConnection(
+                                "127.0.0.1:" + proxy.port(), Map.of("consumer.default.api.timeout.ms", "5000")))) {
             String byCategory = secured.text();
             secured.replace(byCategory.replaceAll("(?m)^.*works/#.*\n", ""));
             Edge edge = secured.another("another");

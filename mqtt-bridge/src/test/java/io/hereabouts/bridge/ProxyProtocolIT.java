@@ -39,7 +39,7 @@ class ProxyProtocolIT {
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        secured = new SecuredStack(directory, new EdgeStack(), true);
+        secured = new SecuredStack(directory, /* proxyProtocol= */ true);
     }
 
     @ParameterizedTest

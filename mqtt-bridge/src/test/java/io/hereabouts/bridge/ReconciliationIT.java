@@ -14,15 +14,16 @@ import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that reconciliation repairs the inconsistent records that a crash between two writes or a lost connection
@@ -35,30 +36,61 @@ class ReconciliationIT {
     private static final EdgeId E = EdgeId.of("e");
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<AfterCrash> STACK = SharedStack.of(directory -> new AfterCrash());
 
-    private final ScriptedPipeline pipeline = stack.pipeline();
-    private @Nullable Edge started;
+    private AfterCrash stack;
+    private ScriptedPipeline pipeline;
 
-    @BeforeEach
-    void crash() {
-        pipeline.define(N1, "a1", "a2");
-        Edge first = stack.edge("e");
-        for (String id : Set.of("whole", "unknown")) {
-            connect(first, id).subscribe(id, QOS_1, "neighborhood", ONE);
+    /** A stack with an edge that has restarted on inconsistent records. */
+    static final class AfterCrash extends EdgeStack {
+
+        final Edge edge;
+
+        AfterCrash() {
+            try {
+                pipeline().define(N1, "a1", "a2");
+                try (Edge first = edge("e")) {
+                    for (String id : Set.of("whole", "unknown")) {
+                        connect(first, id).subscribe(id, QOS_1, "neighborhood", ONE);
+                    }
+                }
+                assertThat(subscriptions()).hasSize(2);
+                table(topics.sessions()).keySet().stream()
+                        .filter(key -> key.startsWith("unknown"))
+                        .forEach(key -> overwrite(topics.sessions(), key.getBytes(StandardCharsets.UTF_8), null));
+                overwrite(topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
+                edge = edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
+            } catch (RuntimeException | AssertionError e) {
+                close();
+                throw e;
+            }
         }
-        first.close();
-        assertThat(stack.subscriptions()).hasSize(2);
-        stack.table(stack.topics.sessions()).keySet().stream()
-                .filter(key -> key.startsWith("unknown"))
-                .forEach(key -> write(stack.topics.sessions(), key.getBytes(StandardCharsets.UTF_8), null));
-        write(stack.topics.interests(), interest("unwanted"), Framing.encode(new InterestRequest(ONE, 7L)));
-        started = stack.edge("e", b -> b.reconcile(Duration.ofSeconds(1)));
+
+        /**
+         * Writes a record to the partition that already contains its key, or else to partition 0. A null value deletes
+         * the key.
+         */
+        void overwrite(String topic, byte[] key, byte @Nullable [] value) {
+            int partition = records(topic).stream()
+                    .filter(r -> Arrays.equals(r.key(), key))
+                    .mapToInt(r -> r.partition())
+                    .findFirst()
+                    .orElse(0);
+            write(topic, partition, key, value);
+        }
+
+        /** Allows sessions to remain, because each test examines only a client id and an interest of its own. */
+        @Override
+        protected List<String> leftovers() {
+            return List.of();
+        }
     }
 
-    private Edge edge() {
-        return Objects.requireNonNull(started);
+    @BeforeEach
+    void start() {
+        stack = STACK.get();
+        pipeline = stack.pipeline();
     }
 
     private static MqttTestClient connect(Edge edge, String id) {
@@ -66,7 +98,7 @@ class ReconciliationIT {
     }
 
     private boolean hasSession(String id) {
-        MqttTestClient client = MqttTestClient.create(edge().port(), id);
+        MqttTestClient client = MqttTestClient.create(stack.edge.port(), id);
         boolean present = client.resumeSession(3_600);
         client.disconnect();
         return present;
@@ -94,12 +126,12 @@ class ReconciliationIT {
 
     @Test
     void shouldRequestAgainAnInterestThatAnotherProcessWithdrew() {
-        MqttTestClient client = connect(edge(), "robbed");
+        MqttTestClient client = stack.add(connect(stack.edge, "robbed"));
         client.subscribe("robbed", QOS_1, "neighborhood", ONE);
         Interest interest = new Interest(N1, TopicFilter.parse("robbed"), E);
         pipeline.requests.clear();
 
-        write(stack.topics.interests(), interest("robbed"), null);
+        stack.overwrite(stack.topics.interests(), interest("robbed"), null);
 
         await().until(() -> stack.count("hereabouts.edge.reconciled", "kind", "withdrawn") == 1);
         await().until(() ->
@@ -119,18 +151,5 @@ class ReconciliationIT {
     private boolean hasInterest(String topicFilter) {
         return stack.table(stack.topics.interests())
                 .containsKey(new String(interest(topicFilter), StandardCharsets.UTF_8));
-    }
-
-    /**
-     * Writes a record to the partition that already contains its key, or else to partition 0. A null value deletes the
-     * key.
-     */
-    private void write(String topic, byte[] key, byte @Nullable [] value) {
-        int partition = stack.records(topic).stream()
-                .filter(r -> Arrays.equals(r.key(), key))
-                .mapToInt(r -> r.partition())
-                .findFirst()
-                .orElse(0);
-        stack.write(topic, partition, key, value);
     }
 }

@@ -26,6 +26,7 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +36,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,24 +48,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RefusalsIT {
 
     private static final String UNKNOWN_REFERENCE = descriptor("zone/unknown");
-    private static final EdgeStack STACK = new EdgeStack();
-    private static final Edge EDGE = start();
 
-    private static Edge start() {
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(STACK.kafka.producer("world"))) {
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(RefusalsIT::startStrictEdge);
+
+    private EdgeStack stack;
+    private Edge edge;
+
+    private static void startStrictEdge(EdgeStack stack) {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("world"))) {
             producer.send(new ProducerRecord<>(
-                            STACK.topics.entities(),
+                            stack.topics.entities(),
                             "known".getBytes(java.nio.charset.StandardCharsets.UTF_8),
                             Framing.encode(new Entity(1L, List.of("detector"), null, List.of(), List.of(), ""))))
                     .get();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-        ScriptedPipeline pipeline = STACK.pipeline();
+        ScriptedPipeline pipeline = stack.pipeline();
         pipeline.refusals.put(
                 neighborhood(UNKNOWN_REFERENCE),
                 new Refusal(0x83, "$.stages[0].references[0]: no entity zone/unknown"));
-        return STACK.edge("strict", b -> b.set("edge.strict-entities", true)
+        stack.edge("strict", b -> b.set("edge.strict-entities", true)
                 .window(100)
                 .set("edge.queue-messages", 100)
                 .set("edge.queue-bytes", 1 << 20)
@@ -72,14 +77,10 @@ class RefusalsIT {
                 .set("edge.retained-bytes", 0));
     }
 
-    @BeforeAll
-    static void awaitReady() {
-        assertThat(EDGE.port()).isPositive();
-    }
-
-    @AfterAll
-    static void close() {
-        STACK.close();
+    @BeforeEach
+    void start() {
+        stack = STACK.get();
+        edge = stack.startedEdge("strict");
     }
 
     static Stream<Arguments> subscribes() {
@@ -136,8 +137,8 @@ class RefusalsIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("subscribes")
     void shouldRefuseSubscribe(String name, String filter, int code, String reason, String[] properties) {
-        MqttTestClient client = STACK.client(EDGE, "subscriber");
-        Map<String, String> interests = STACK.table(STACK.topics.interests());
+        MqttTestClient client = stack.client(edge, "subscriber");
+        Map<String, String> interests = stack.table(stack.topics.interests());
 
         Mqtt5SubAck suback = catchThrowableOfType(
                         Mqtt5SubAckException.class, () -> client.subscribe(filter, MqttQos.AT_LEAST_ONCE, properties))
@@ -146,18 +147,17 @@ class RefusalsIT {
         assertThat(suback.getReasonCodes().get(0).getCode()).isEqualTo(code);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains(reason);
         assertThat(client.isConnected()).isTrue();
-        assertThat(EDGE.subscriptions("subscriber")).isEmpty();
+        assertThat(edge.subscriptions(stack.name("subscriber"))).isEmpty();
         await().untilAsserted(() -> {
-            assertThat(STACK.table(STACK.topics.interests())).isEqualTo(interests);
-            assertThat(STACK.subscriptions()).isEmpty();
+            assertThat(stack.table(stack.topics.interests())).isEqualTo(interests);
+            assertThat(stack.subscriptions()).isEmpty();
         });
-        client.close();
     }
 
     /** The reasons of all topic filters must fit into one reason string. */
     @Test
     void shouldAnswerASubscribeOfManyFiltersThatAreAllRefused() {
-        MqttTestClient client = STACK.client(EDGE, "many");
+        MqttTestClient client = stack.client(edge, "many");
         List<Mqtt5Subscription> filters = IntStream.range(0, 1_000)
                 .mapToObj(i -> Mqtt5Subscription.builder().topicFilter("m/" + i).build())
                 .toList();
@@ -173,7 +173,6 @@ class RefusalsIT {
                 .getMqttMessage();
 
         assertThat(suback.getReasonCodes()).hasSize(1_000).allMatch(code -> code.getCode() == 0x83);
-        client.close();
     }
 
     static Stream<Arguments> publishes() {
@@ -188,8 +187,8 @@ class RefusalsIT {
     @MethodSource("publishes")
     void shouldRefusePublishAndStayConnected(
             String name, int code, String reason, String[] properties, String payload) {
-        MqttTestClient client = STACK.client(EDGE, "publisher");
-        int before = STACK.records(STACK.topics.publications()).size();
+        MqttTestClient client = stack.client(edge, "publisher");
+        int before = stack.records(stack.topics.publications()).size();
         Mqtt5PubAck puback = catchThrowableOfType(
                         Mqtt5PubAckException.class,
                         () -> client.publish("a", MqttQos.AT_LEAST_ONCE, payload, properties))
@@ -204,8 +203,7 @@ class RefusalsIT {
         assertThat(pubrec.getReasonString().orElseThrow().toString()).contains(reason);
         client.publish("a", MqttQos.AT_MOST_ONCE, payload, properties);
         client.publish("a", MqttQos.AT_LEAST_ONCE, "still here", "entity", "known");
-        assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);
-        client.close();
+        assertThat(stack.records(stack.topics.publications())).hasSize(before + 1);
     }
 
     private static Mqtt5Publish retained(MqttQos qos, String payload) {
@@ -217,9 +215,8 @@ class RefusalsIT {
 
     @Test
     void shouldRefuseToRetainWithoutMemoryButClear() {
-        MqttTestClient client = STACK.client(EDGE, "publisher");
-        double dropped = STACK.count("hereabouts.edge.dropped", "reason", "refused", "qos", "0");
-        int before = STACK.records(STACK.topics.publications()).size();
+        MqttTestClient client = stack.client(edge, "publisher");
+        int before = stack.records(stack.topics.publications()).size();
         Mqtt5PubAck puback = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
                         .publish(retained(MqttQos.AT_LEAST_ONCE, "x")))
                 .getMqttMessage();
@@ -230,10 +227,10 @@ class RefusalsIT {
                 .containsExactly("retained-full=true");
         client.blocking().publish(retained(MqttQos.AT_MOST_ONCE, "x"));
         client.blocking().publish(retained(MqttQos.AT_LEAST_ONCE, ""));
-        assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);
-        assertThat(STACK.count("hereabouts.edge.dropped", "reason", "refused", "qos", "0"))
-                .isEqualTo(dropped + 1);
-        assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "retained_full"))
+        assertThat(stack.records(stack.topics.publications())).hasSize(before + 1);
+        assertThat(stack.count("hereabouts.edge.dropped", "reason", "refused", "qos", "0"))
+                .isEqualTo(1);
+        assertThat(stack.count("hereabouts.edge.refused", "packet", "publish", "reason", "retained_full"))
                 .isGreaterThanOrEqualTo(2);
 
         Mqtt5Publish plain = MqttPackets.message("plain", MqttQos.AT_LEAST_ONCE, "x");
@@ -243,7 +240,6 @@ class RefusalsIT {
                 .getMqttMessage();
         assertThat(without.getReasonCode().getCode()).as("without entity").isEqualTo(0x97);
         assertThat(without.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
-        client.close();
     }
 
     static Stream<Arguments> wills() {
@@ -273,8 +269,7 @@ class RefusalsIT {
             String payload,
             boolean retain,
             String[] properties) {
-        double before = STACK.count("hereabouts.edge.refused", "packet", "connect", "reason", counted);
-        MqttTestClient client = MqttTestClient.create(EDGE.port(), "mourner");
+        MqttTestClient client = MqttTestClient.create(edge.port(), "mourner");
         Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
                 .connectWith()
                 .willPublish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, properties)
@@ -286,15 +281,15 @@ class RefusalsIT {
         assertThat(refused.getMqttMessage().getReasonString().orElseThrow().toString())
                 .contains("will")
                 .contains(reason);
-        assertThat(STACK.count("hereabouts.edge.refused", "packet", "connect", "reason", counted))
-                .isEqualTo(before + 1);
-        assertThat(STACK.wills()).isEmpty();
+        assertThat(stack.count("hereabouts.edge.refused", "packet", "connect", "reason", counted))
+                .isEqualTo(1);
+        assertThat(stack.wills()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"upgrade-qos, True, true", "upgrade-qos, 0, false", "event-time, true, always"})
     void shouldRefuseAnUnknownValueInAConnectAndNameAValidOne(String name, String wrong, String right) {
-        try (MqttTestClient client = MqttTestClient.create(EDGE.port(), "options")) {
+        try (MqttTestClient client = MqttTestClient.create(edge.port(), "options")) {
             Function<String, Mqtt5ConnAck> connect = value -> client.blocking()
                     .connectWith()
                     .userProperties(MqttPackets.userProperties(name, value))
@@ -311,23 +306,23 @@ class RefusalsIT {
 
     @Test
     void shouldRefuseAPublishToATopicThatBeginsWithDollar() {
-        double before = STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic");
-        MqttTestClient client = STACK.client(EDGE, "dollar");
+        MqttTestClient client = stack.client(edge, "dollar");
 
         assertThat(client.publishAsync("$hereabouts/neighborhoods/here", 1, "forged")
                         .join())
                 .isEqualTo(new Ack(0x90, "clients cannot publish to topics that begin with '$'"));
-        assertThat(STACK.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic"))
-                .isEqualTo(before + 1);
+        assertThat(stack.count("hereabouts.edge.refused", "packet", "publish", "reason", "dollar_topic"))
+                .isEqualTo(1);
     }
 
     @Test
     void shouldAcceptAPacketIdAgainInANewSession() throws Exception {
-        int before = STACK.records(STACK.topics.publications()).size();
+        int before = stack.records(stack.topics.publications()).size();
+        stack.endSessionAfterTest(edge, "anew");
         byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
         List<Integer> answers = new ArrayList<>();
         for (int session = 0; session < 3; session++) {
-            try (RawMqtt client = new RawMqtt(EDGE.port())) {
+            try (RawMqtt client = new RawMqtt(edge.port())) {
                 client.connect("anew".getBytes(StandardCharsets.UTF_8), "", "", sessionExpiry);
                 assertThat(client.reason()).isZero();
                 answers.add(client.publishQos2(1, "a", "known", "session " + session));
@@ -335,7 +330,7 @@ class RefusalsIT {
             }
         }
         long pubrecs = answers.stream().filter(code -> code == 0).count();
-        assertThat(STACK.records(STACK.topics.publications()))
+        assertThat(stack.records(stack.topics.publications()))
                 .as("PUBRECs %s: success (0) for what is in Kafka only", answers)
                 .hasSize(before + (int) pubrecs);
         assertThat(pubrecs).as("PUBRECs %s, it goes on", answers).isGreaterThanOrEqualTo(2);
@@ -348,15 +343,16 @@ class RefusalsIT {
     @ParameterizedTest(name = "{0} about {1}")
     @MethodSource("refusedQos2")
     void shouldForgetThePacketIdOfARefusedQos2(String topic, String entity, String payload, int code) throws Exception {
-        int before = STACK.records(STACK.topics.publications()).size();
+        int before = stack.records(stack.topics.publications()).size();
         List<Integer> answers = new ArrayList<>();
+        stack.endSessionAfterTest(edge, "in session");
         for (int attempt = 0; attempt < 3; attempt++) {
             answers.add(
                     attempt < 2
-                            ? RawMqtt.inSession(EDGE.port(), attempt == 0, topic, entity, payload)
-                            : RawMqtt.inSession(EDGE.port(), false, "a", "known", "another"));
+                            ? RawMqtt.inSession(edge.port(), attempt == 0, topic, entity, payload)
+                            : RawMqtt.inSession(edge.port(), false, "a", "known", "another"));
         }
         assertThat(answers).containsExactly(code, code, 0);
-        assertThat(STACK.records(STACK.topics.publications())).hasSize(before + 1);
+        assertThat(stack.records(stack.topics.publications())).hasSize(before + 1);
     }
 }

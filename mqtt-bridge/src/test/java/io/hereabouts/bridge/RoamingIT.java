@@ -24,6 +24,8 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,10 +35,10 @@ import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RoamingIT {
 
@@ -45,20 +47,29 @@ class RoamingIT {
     private static final MqttQos QOS_2 = MqttQos.EXACTLY_ONCE;
     private static final long HOUR = 3_600;
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(stack -> {
+        startEdge(stack, "east");
+        startEdge(stack, "west");
+    });
 
-    private final ScriptedPipeline pipeline = stack.pipeline();
-    private final Edge east = edge("east");
-    private final Edge west = edge("west");
-    private final MqttTestClient publisher = stack.client(west, "publisher");
+    private EdgeStack stack;
+    private ScriptedPipeline pipeline;
+    private Edge east;
+    private Edge west;
+    private MqttTestClient publisher;
 
     @BeforeEach
-    void define() {
+    void start() {
+        stack = STACK.get();
+        east = stack.startedEdge("east");
+        west = stack.startedEdge("west");
+        publisher = stack.client(west, "publisher");
+        pipeline = stack.pipeline();
         pipeline.define(neighborhood(ZONE), "x");
     }
 
-    private Edge edge(String id) {
+    private static Edge startEdge(EdgeStack stack, String id) {
         return stack.edge(id, b -> b.adoptAfter(Duration.ofSeconds(5)));
     }
 
@@ -110,17 +121,17 @@ class RoamingIT {
     void shouldSendAllRetainedMessagesOnceToAClientThatMovesInTheMiddle() throws Exception {
         numbers(0, 3_000).stream()
                 .map(number -> publisher.publishAsync(
-                        MqttPackets.message("kept/" + number, QOS_1, number, "entity", "e" + number)
+                        MqttPackets.message(stack.name("kept/") + number, QOS_1, number, "entity", "e" + number)
                                 .extend()
                                 .retain(true)
                                 .build()))
                 .toList()
                 .forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
         try (RawMqtt first = RawMqtt.withSession(east.port(), "reader")) {
-            first.subscribe(new byte[0], "kept/#", 1);
+            first.subscribe(new byte[0], stack.name("kept/#"), 1);
             assertThat(first.granted(1)).containsExactly(1);
             first.receiveQos1();
-            publish("kept/live", 1, List.of("live"));
+            publish(stack.name("kept/live"), 1, List.of("live"));
 
             MqttTestClient moved = resume(west, "reader");
 
@@ -132,6 +143,7 @@ class RoamingIT {
 
     /** The records are those of an edge that crashed after it had written the first of two retained messages. */
     @Test
+    @OwnStack("writes the records of a crashed edge")
     void shouldFinishTheQos2PublicationsThatACrashedEdgeHasLeftInDoubt() throws Exception {
         long now = System.currentTimeMillis();
         byte[] key = "x".getBytes(StandardCharsets.UTF_8);
@@ -189,6 +201,7 @@ class RoamingIT {
 
     @Test
     void shouldMoveTheSessionOfMqtt311() {
+        stack.endSessionAfterTest(west, "old");
         Mqtt3BlockingClient atEast = mqtt3(east);
         atEast.connectWith().cleanSession(false).send();
         atEast.subscribeWith().topicFilter("old").qos(QOS_1).send();
@@ -232,8 +245,9 @@ class RoamingIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldAdoptTheSessionsOfAnEdgeThatStaysAway() {
-        Edge leaves = edge("leaves");
+        Edge leaves = startEdge(stack, "leaves");
         leaveSession(leaves, "orphan");
         leaves.close();
         publish("orphan", 1, numbers(0, 100));

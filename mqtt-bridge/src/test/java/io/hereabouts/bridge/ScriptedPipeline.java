@@ -59,17 +59,20 @@ public final class ScriptedPipeline implements AutoCloseable {
     volatile boolean route = true;
     volatile long owner;
 
+    private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final KafkaProducer<byte[], byte[]> producer;
     private final Map<NeighborhoodId, Set<String>> world = new ConcurrentHashMap<>();
     private final Map<Interest, InterestRequest> interests = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Long> processedOffsets = new ConcurrentHashMap<>();
     private final Thread thread = new Thread(this::run, "scripted-pipeline");
 
     private long version;
     private volatile boolean closed;
 
     ScriptedPipeline(KafkaConnection kafka, TopicCatalogue topics) {
+        this.kafka = kafka;
         this.topics = topics;
         this.producer = new KafkaProducer<>(kafka.producer("scripted-pipeline"));
         Map<String, Object> settings = kafka.consumer("scripted-pipeline");
@@ -81,6 +84,7 @@ public final class ScriptedPipeline implements AutoCloseable {
         for (String topic : List.of(topics.interests(), topics.publications())) {
             consumer.partitionsFor(topic).forEach(p -> all.add(new TopicPartition(topic, p.partition())));
         }
+        all.forEach(partition -> processedOffsets.put(partition, 0L));
         consumer.assign(all);
         consumer.seekToBeginning(all);
         thread.setDaemon(true);
@@ -95,6 +99,23 @@ public final class ScriptedPipeline implements AutoCloseable {
     /** Returns the current interests of all edges, as read from Kafka. */
     Collection<Interest> interests() {
         return Set.copyOf(interests.keySet());
+    }
+
+    /** Forgets the requests so far, and answers and routes everything from now on. */
+    void reset() {
+        silentFor.clear();
+        refusals.clear();
+        requests.clear();
+        sendApplied = true;
+        route = true;
+    }
+
+    /** Returns whether the pipeline has processed all interests and publications that Kafka has now. */
+    boolean hasCaughtUp() {
+        try (var offsets = new KafkaConsumer<byte[], byte[]>(kafka.consumer("scripted-pipeline-lag"))) {
+            return offsets.endOffsets(processedOffsets.keySet()).entrySet().stream()
+                    .allMatch(end -> processedOffsets.getOrDefault(end.getKey(), 0L) >= end.getValue());
+        }
     }
 
     /** Writes an arbitrary record to the deliveries of an edge. */
@@ -118,6 +139,7 @@ public final class ScriptedPipeline implements AutoCloseable {
                         publication(record);
                     }
                 }
+                records.nextOffsets().forEach((partition, next) -> processedOffsets.put(partition, next.offset()));
                 uncommitted |= !records.isEmpty();
                 if (uncommitted && records.isEmpty()) {
                     // Like a router, the pipeline commits its offsets only after Kafka has stored the deliveries.

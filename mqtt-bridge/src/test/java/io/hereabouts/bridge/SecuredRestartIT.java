@@ -129,7 +129,7 @@ class SecuredRestartIT {
     @Test
     void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() {
         leaveSession(secured.edge, "open", "alice");
-        try (Edge open = secured.stack.edge("open")) {
+        try (Edge open = secured.edge("open")) {
             MqttTestClient anybody = MqttTestClient.create(open.port(), "open");
             assertThat(anybody.resumeSession(600)).as("it is a user's").isFalse();
             assertLogged("open", ".*: the session began with a security file, and this edge has none");

@@ -10,10 +10,12 @@ import com.password4j.Password;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.services.Tokens;
 import java.io.IOException;
@@ -32,10 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fixture with an edge that has a security file and all kinds of listeners, a token issuer, and a small world model.
+ * Its clients are closed after the test. Their ids have no prefix, because grants refer to client ids.
  */
-final class SecuredStack implements AutoCloseable {
+class SecuredStack extends EdgeStack {
 
-    static final String ZONE = EdgeStack.descriptor("zone/17");
+    static final String ZONE = descriptor("zone/17");
 
     private static final String FILE =
             """
@@ -76,7 +79,6 @@ final class SecuredStack implements AutoCloseable {
                 subscribe: [{topics: '#'}]
             """;
 
-    final EdgeStack stack;
     final ScriptedPipeline pipeline;
     final Tokens issuer = new Tokens();
     final Path directory;
@@ -85,37 +87,55 @@ final class SecuredStack implements AutoCloseable {
     final Store sensor;
     final Store trust;
     final Edge edge;
+    private int appliedVersions;
 
     SecuredStack(Path directory) {
-        this(directory, new EdgeStack());
+        this(directory, /* proxyProtocol= */ false);
     }
 
-    /** Starts the secured edge on the given stack. Closing this fixture closes the stack. */
-    SecuredStack(Path directory, EdgeStack stack) {
-        this(directory, stack, false);
+    SecuredStack(Path directory, boolean proxyProtocol) {
+        this(directory, TestKafka.shared(), proxyProtocol);
     }
 
-    SecuredStack(Path directory, EdgeStack stack, boolean proxyProtocol) {
-        this.stack = stack;
-        this.pipeline = stack.pipeline();
+    /** Creates a stack that reaches the Kafka broker through the given connection, for example through a proxy. */
+    SecuredStack(Path directory, TestKafka broker, KafkaConnection kafka) {
+        this(directory, broker, kafka, /* proxyProtocol= */ false);
+    }
+
+    private SecuredStack(Path directory, TestKafka broker, boolean proxyProtocol) {
+        this(
+                directory,
+                broker,
+                new KafkaConnection(broker.bootstrapServers(), TestKafka.CLIENT_SETTINGS),
+                proxyProtocol);
+    }
+
+    private SecuredStack(Path directory, TestKafka broker, KafkaConnection kafka, boolean proxyProtocol) {
+        super(broker, kafka);
         this.directory = directory;
         this.file = directory.resolve("security.yaml");
-        TestKeys keys = new TestKeys(directory);
-        this.server = keys.make("localhost");
-        this.sensor = keys.make("sensor-7");
-        this.trust = keys.trusting("trust", server, sensor);
         try {
+            this.pipeline = pipeline();
+            TestKeys keys = new TestKeys(directory);
+            this.server = keys.make("localhost");
+            this.sensor = keys.make("sensor-7");
+            this.trust = keys.trusting("trust", server, sensor);
             Files.writeString(directory.resolve("keys.json"), issuer.keySet());
             Files.writeString(file, text());
-            pipeline.define(EdgeStack.neighborhood(ZONE), "road/7", "road/8");
-            write("road/1", "road/major");
-            write("house/1", "house");
+            pipeline.define(neighborhood(ZONE), "road/7", "road/8");
+            writeEntity("road/1", "road/major");
+            writeEntity("house/1", "house");
+            this.edge = edge("secured", b -> secure(b.listen(listeners(proxyProtocol))));
         } catch (Exception e) {
+            close();
             throw new IllegalStateException(e);
         }
+    }
+
+    private Listeners listeners(boolean proxyProtocol) {
         Listeners.Tls tls =
                 new Listeners.Tls(server, TestKeys.PASSWORD, Optional.of(trust), ClientCertificate.OPTIONAL);
-        Listeners listeners = new Listeners(
+        return new Listeners(
                 "localhost",
                 Map.of(
                         MqttListener.TCP, 0,
@@ -126,22 +146,21 @@ final class SecuredStack implements AutoCloseable {
                 Optional.of(tls),
                 0,
                 proxyProtocol);
-        this.edge = stack.edge("secured", b -> secure(b.listen(listeners)));
     }
 
     /** Starts another edge with the same security file. */
     Edge another(String name) {
-        return stack.edge(name, b -> secure(b));
+        return edge(name, b -> secure(b));
     }
 
     /** Starts another edge with the same security file and with changed settings. */
     Edge another(String name, UnaryOperator<EdgeConfig.Builder> settings) {
-        return stack.edge(name, b -> settings.apply(secure(b)));
+        return edge(name, b -> settings.apply(secure(b)));
     }
 
     /** Starts another edge with the same security file, which refuses entities that are not in the world model. */
     Edge strict(String name) {
-        return stack.edge(name, b -> secure(b.set("edge.strict-entities", true)));
+        return edge(name, b -> secure(b.set("edge.strict-entities", true)));
     }
 
     private EdgeConfig.Builder secure(EdgeConfig.Builder builder) {
@@ -172,20 +191,21 @@ final class SecuredStack implements AutoCloseable {
     /** Replaces the security file, and waits until an edge has applied it. Close any further edges first. */
     void apply(String text) {
         double before = reloads("applied");
+        appliedVersions++;
         // The comment makes the text differ from the current one.
-        replace(text + "# " + before);
+        replace(text + "# " + appliedVersions);
         await().until(() -> reloads("applied") > before);
     }
 
     /** Counts the versions of the security file that the edges have {@code applied} or {@code refused}. */
     double reloads(String outcome) {
-        return stack.count("hereabouts.edge.security.reloads", "outcome", outcome);
+        return count("hereabouts.edge.security.reloads", "outcome", outcome);
     }
 
-    private void write(String id, String category) throws Exception {
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(stack.kafka.producer("world"))) {
+    private void writeEntity(String id, String category) throws Exception {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("world"))) {
             producer.send(new ProducerRecord<>(
-                            stack.topics.entities(),
+                            topics.entities(),
                             id.getBytes(StandardCharsets.UTF_8),
                             Framing.encode(new Entity(1L, List.of(category), null, List.of(), List.of(), ""))))
                     .get();
@@ -193,7 +213,7 @@ final class SecuredStack implements AutoCloseable {
     }
 
     double refused(String packet, String reason) {
-        return stack.count("hereabouts.edge.refused", "packet", packet, "reason", reason);
+        return count("hereabouts.edge.refused", "packet", packet, "reason", reason);
     }
 
     int port(MqttListener kind) {
@@ -202,12 +222,12 @@ final class SecuredStack implements AutoCloseable {
 
     /** Returns a client for the TCP listener that is not connected yet. */
     MqttTestClient client(String id, @Nullable String user, @Nullable String password) {
-        return builder(port(MqttListener.TCP), id, user, password).build();
+        return add(builder(port(MqttListener.TCP), id, user, password).build());
     }
 
     /** Returns a client for the given edge that is not connected yet. It uses the correct password. */
     MqttTestClient client(Edge at, String id, String user) {
-        return builder(at.port(), id, user, "secret").build();
+        return add(builder(at.port(), id, user, "secret").build());
     }
 
     /** Returns a client that has connected as the given user. */
@@ -226,9 +246,9 @@ final class SecuredStack implements AutoCloseable {
      */
     MqttTestClient client(
             MqttListener kind, @Nullable Store key, String id, @Nullable String user, @Nullable String password) {
-        return builder(port(MqttListener.TCP), id, user, password)
+        return add(builder(port(MqttListener.TCP), id, user, password)
                 .configure(by(kind, key))
-                .build();
+                .build());
     }
 
     UnaryOperator<Mqtt5ClientBuilder> by(MqttListener kind, @Nullable Store key) {
@@ -244,10 +264,5 @@ final class SecuredStack implements AutoCloseable {
             }
             return next;
         };
-    }
-
-    @Override
-    public void close() {
-        stack.close();
     }
 }

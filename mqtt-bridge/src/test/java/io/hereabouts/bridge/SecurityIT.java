@@ -22,28 +22,31 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.services.Tokens;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that an edge admits clients, and lets them publish and subscribe, exactly as the security file says. */
 class SecurityIT {
 
-    @AutoClose
+    @RegisterExtension
+    static final SharedStack<SecuredStack> STACK = SharedStack.of(SecuredStack::new);
+
     private SecuredStack secured;
 
     @BeforeEach
-    void start(@TempDir Path directory) {
-        secured = new SecuredStack(directory);
+    void start() {
+        secured = STACK.get();
     }
 
     private static int puback(MqttTestClient client, Mqtt5Publish publish) {
@@ -70,11 +73,10 @@ class SecurityIT {
 
     @Test
     void shouldAdmitByPassword() {
-        double before = secured.refused("connect", "bad_credentials");
         assertThat(secured.client("c1", "alice", "wrong").tryConnect()).isEqualTo(0x86);
         assertThat(secured.client("c1", "nobody", "secret").tryConnect()).isEqualTo(0x86);
         assertThat(secured.client("c1", "alice", null).tryConnect()).isEqualTo(0x86);
-        assertThat(secured.refused("connect", "bad_credentials")).isEqualTo(before + 3);
+        assertThat(secured.refused("connect", "bad_credentials")).isEqualTo(3);
         assertThat(secured.client("c1", null, null).tryConnect()).isEqualTo(0x87);
         assertThat(secured.refused("connect", "no_role")).isPositive();
         try (MqttTestClient alice = secured.client("c1", "alice", "secret")) {
@@ -83,24 +85,22 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldLockOutADeviceWhoseRoleHasNoGrants() {
         MqttTestClient stolen = secured.client(MqttListener.TLS, secured.sensor, "stolen", null, null)
                 .connect();
-        try {
-            secured.apply(secured.text().replace("sensor-7: {roles: [driver]}", "sensor-7: {roles: [locked]}")
-                    + "  locked: {}\n");
+        secured.apply(secured.text().replace("sensor-7: {roles: [driver]}", "sensor-7: {roles: [locked]}")
+                + "  locked: {}\n");
 
-            assertThat(disconnect(stolen)).isEqualTo(0x98);
-            assertThat(secured.client(MqttListener.TLS, secured.sensor, "of-alice", null, null)
-                            .tryConnect())
-                    .isEqualTo(0x87);
-            secured.connected("of-alice", "alice").close();
-        } finally {
-            secured.apply(secured.text());
-        }
+        assertThat(disconnect(stolen)).isEqualTo(0x98);
+        assertThat(secured.client(MqttListener.TLS, secured.sensor, "of-alice", null, null)
+                        .tryConnect())
+                .isEqualTo(0x87);
+        secured.connected("of-alice", "alice").close();
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldDelayMessagesUntilTheRateLimitOfTheRoleIsLifted() throws Exception {
         String unlimited = secured.text();
         secured.apply(unlimited.replace("driver:\n", "driver:\n    messages-per-second: 0.001\n"));
@@ -114,13 +114,12 @@ class SecurityIT {
 
             secured.apply(unlimited);
             assertThat(slowed.answer()).isEqualTo("PUBACK 87");
-        } finally {
-            secured.apply(secured.text());
         }
     }
 
     @ParameterizedTest
     @CsvSource({"0.002, DISCONNECT {}", "0.003, ''"})
+    @OwnStack("changes the security file")
     void shouldApplyTheRateLimitToAUserWhoReconnectsForEachMessage(String rate, String end) throws Exception {
         secured.apply(secured.text().replace("driver:\n", "driver:\n    messages-per-second: " + rate + "\n"));
         try {
@@ -189,6 +188,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldShowNoPasswordOrTokenInALogAMetricOrAReasonString() {
         String password = "hunter2";
         Instant now = Instant.now();
@@ -217,7 +217,7 @@ class SecurityIT {
             shown.addAll(log.lines());
             shown.addAll(audit.lines());
         }
-        secured.stack.registry.forEachMeter(meter -> shown.add(meter.getId().toString()));
+        secured.meters.forEachMeter(meter -> shown.add(meter.getId().toString()));
 
         assertThat(String.join("\n", shown))
                 .contains("denied connect", "Refused security.file")
@@ -254,6 +254,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldAdmitOnlyTheClientIdsOfTheRole() {
         secured.apply(withClientIds());
 
@@ -266,6 +267,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldFreeTheClientIdsThatAnotherUserTookBeforeItsRoleWasLimited() {
         secured.client("alice", "watcher", "secret").startSession(3_600).disconnect();
         MqttTestClient connected = secured.client("bob", "watcher", "secret").startSession(3_600);
@@ -284,6 +286,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldKeepAClientIdForItsUserOnAllEdges() {
         try (Edge another = secured.another("another")) {
             MqttTestClient alice = secured.connected("everywhere", "alice");
@@ -318,7 +321,6 @@ class SecurityIT {
 
     @Test
     void shouldGrantPublishingByTopicEntityAndCategory() {
-        double denied = secured.refused("publish", "not_authorized");
         try (MqttTestClient alice = secured.connected("p1", "alice");
                 MqttTestClient works = secured.connected("p2", "works")) {
             MqttQos qos = MqttQos.AT_LEAST_ONCE;
@@ -337,10 +339,10 @@ class SecurityIT {
                     .isEqualTo(0x87);
             assertThat(puback(works, message("works/a", qos, "x", "entity", "unheard-of")))
                     .isEqualTo(0x87);
-            assertThat(secured.refused("publish", "not_authorized")).isEqualTo(denied + 6);
+            assertThat(secured.refused("publish", "not_authorized")).isEqualTo(6);
 
             alice.blocking().publish(message("chat/bob", MqttQos.AT_MOST_ONCE, "x"));
-            await().until(() -> secured.refused("publish", "not_authorized") == denied + 7);
+            await().until(() -> secured.refused("publish", "not_authorized") == 7);
             Mqtt5PubRecException refused = catchThrowableOfType(Mqtt5PubRecException.class, () -> alice.blocking()
                     .publish(message("chat/bob", MqttQos.EXACTLY_ONCE, "x")));
             assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
@@ -349,6 +351,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("other tests can use up the lines that the audit log writes in a second")
     void shouldWriteAnAuditLineForEachDenial() {
         CapturedLog audit = new CapturedLog(Audit.LOGGER);
         try (audit;
@@ -396,7 +399,6 @@ class SecurityIT {
 
     @Test
     void shouldGrantSubscribingByTopicAndNeighborhood() {
-        double denied = secured.refused("subscribe", "not_authorized");
         String parking = descriptor("zone/18").replace("detector", "parking/lot");
         try (MqttTestClient watcher = secured.connected("w1", "watcher")) {
             assertThat(suback(watcher, "traffic/#", "neighborhood", SecuredStack.ZONE))
@@ -415,7 +417,7 @@ class SecurityIT {
             assertThat(suback(watcher, "chat/#")).isEqualTo(0x87);
             assertThat(suback(watcher, "$share/g/traffic/#")).isEqualTo(0x87);
             assertThat(suback(watcher, "#")).isEqualTo(0x87);
-            assertThat(secured.refused("subscribe", "not_authorized")).isEqualTo(denied + 7);
+            assertThat(secured.refused("subscribe", "not_authorized")).isEqualTo(7);
 
             Mqtt5SubAck mixed = catchThrowableOfType(Mqtt5SubAckException.class, () -> watcher.blocking()
                             .subscribeWith()
@@ -466,13 +468,13 @@ class SecurityIT {
                 .connectWith()
                 .willPublish(message(topic, MqttQos.AT_LEAST_ONCE, "granted", "entity", "vehicle/alice"))
                 .send();
-        assertThat(secured.stack.wills()).hasSize(1);
+        assertThat(secured.wills()).hasSize(1);
         granted.blocking()
                 .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
-        await().until(() -> secured.stack.wills().isEmpty());
-        assertThat(secured.stack.records(secured.stack.topics.publications()).stream()
+        await().until(() -> secured.wills().isEmpty());
+        assertThat(secured.records(secured.topics.publications()).stream()
                         .map(record -> new String(record.value(), StandardCharsets.UTF_8))
                         .filter(text -> text.contains(topic) || text.contains("denied")))
                 .singleElement()
@@ -481,6 +483,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldRevealWhichEntitiesExistOnlyToAuthorizedClients() {
         try (Edge strict = secured.strict("strict")) {
             assertThat(refusedWill(strict, "nobody", "road/404"))
@@ -540,6 +543,7 @@ class SecurityIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldReloadTheSecurityFile() {
         String first = secured.text();
         try (MqttTestClient alice = secured.connected("f1", "alice");
@@ -564,8 +568,6 @@ class SecurityIT {
             assertThat(suback(again.connect(), "chat/+")).isEqualTo(0x87);
             assertThat(suback(again, "chat/x")).isZero();
             again.close();
-        } finally {
-            secured.apply(first);
         }
     }
 

@@ -27,7 +27,7 @@ class SessionLimitsIT {
             assertThat(accepted).isBetween(5, 20);
 
             Edge later = secured.another("later", edge -> edge.set("edge.session-bytes", 60_000));
-            await().untilAsserted(() -> assertThat(memory(secured.stack)).hasSize(1));
+            await().untilAsserted(() -> assertThat(memory(secured)).hasSize(1));
             assertThat(leaveSession(later, "more", "alice")).isEqualTo(0x97);
             assertThat(leaveSession(later, "b", "bob")).isZero();
             assertThat(leaveSession(later, "a0", "alice"))
@@ -41,7 +41,7 @@ class SessionLimitsIT {
             for (int i = 0; i < accepted; i++) {
                 secured.connected("a" + i, "alice").close();
             }
-            await().untilAsserted(() -> assertThat(memory(secured.stack)).containsExactly(0.0));
+            await().untilAsserted(() -> assertThat(memory(secured)).containsExactly(0.0));
             assertThat(leaveSession(later, "more", "alice")).isZero();
         }
     }
@@ -76,7 +76,7 @@ class SessionLimitsIT {
 
     /** Returns the different values that the edges report as the memory of all sessions. */
     private static List<Double> memory(EdgeStack stack) {
-        return stack.registry.get("hereabouts.edge.session.bytes").gauges().stream()
+        return stack.meters.get("hereabouts.edge.session.bytes").gauges().stream()
                 .map(Gauge::value)
                 .distinct()
                 .toList();

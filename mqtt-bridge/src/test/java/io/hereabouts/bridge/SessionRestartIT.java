@@ -266,7 +266,7 @@ class SessionRestartIT {
 
     /** Returns the number of queued messages, according to the metric {@code hereabouts.edge.queued}. */
     private double queued() {
-        return stack.registry.find("hereabouts.edge.queued").gauges().stream()
+        return stack.meters.find("hereabouts.edge.queued").gauges().stream()
                 .mapToDouble(g -> g.value())
                 .sum();
     }

@@ -20,11 +20,12 @@ import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a client is notified of the status of its own neighborhoods, and not of those of other clients. */
 class StatusIT {
@@ -33,16 +34,22 @@ class StatusIT {
     private static final String ALL = "$hereabouts/neighborhoods/#";
     private static final String HERE = "$hereabouts/neighborhoods/here";
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(stack -> stack.edge("e"));
 
-    private final ScriptedPipeline pipeline = stack.pipeline();
-    private final Edge edge = stack.edge("e");
-    private final String zone = descriptor("zone/1");
-    private final NeighborhoodId zoneId = neighborhood(zone);
+    private EdgeStack stack;
+    private ScriptedPipeline pipeline;
+    private Edge edge;
+    private String zone;
+    private NeighborhoodId zoneId;
 
     @BeforeEach
-    void define() {
+    void start() {
+        stack = STACK.get();
+        edge = stack.startedEdge("e");
+        zone = descriptor(stack.name("zone/1"));
+        zoneId = neighborhood(zone);
+        pipeline = stack.pipeline();
         pipeline.define(zoneId, "a1", "a2");
     }
 

@@ -24,6 +24,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +32,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,21 +48,32 @@ class SubscribeIT {
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final int PINGREQ = 0xC0;
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(stack -> {
+        startEdge(stack, "e", Duration.ofMinutes(5));
+        startEdge(stack, "impatient", Duration.ofSeconds(1));
+    });
 
-    private final ScriptedPipeline pipeline = stack.pipeline();
-    private final Edge edge = edge("e", Duration.ofMinutes(5));
+    private EdgeStack stack;
+    private ScriptedPipeline pipeline;
+    private Edge edge;
+    private Edge impatient;
+    private String topic;
 
     @BeforeEach
-    void define() {
+    void start() {
+        stack = STACK.get();
+        edge = stack.startedEdge("e");
+        impatient = stack.startedEdge("impatient");
+        topic = stack.name("t");
+        pipeline = stack.pipeline();
+        pipeline.reset();
         pipeline.define(N1, "a1", "a2", "a3", "a4", "both");
         pipeline.define(N2, "b1", "both");
     }
 
-    private Edge edge(String id, Duration subscribeTimeout) {
-        return stack.edge(
-                id, b -> b.set("edge.subscribe-timeout", subscribeTimeout).retry(Duration.ofMillis(300)));
+    private static void startEdge(EdgeStack stack, String id, Duration subscribeTimeout) {
+        stack.edge(id, b -> b.set("edge.subscribe-timeout", subscribeTimeout).retry(Duration.ofMillis(300)));
     }
 
     private static Mqtt5SubAck refused(Runnable subscribe) {
@@ -80,23 +92,22 @@ class SubscribeIT {
         pipeline.sendApplied = false;
         MqttTestClient client = stack.client(edge, "c");
         CompletableFuture<Mqtt5SubAck> suback =
-                client.async().subscribe(MqttPackets.subscription("t/#", QOS_1, "neighborhood", ONE));
+                client.async().subscribe(MqttPackets.subscription(topic + "/#", QOS_1, "neighborhood", ONE));
         await().until(() -> pipeline.requests.size() >= 3);
         assertThat(suback).as("resolved, repeated, not applied").isNotDone();
         assertThat(stack.subscriptions()).isEmpty();
         pipeline.sendApplied = true;
         assertThat(suback.join().getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_1);
         assertThat(stack.subscriptions()).hasSize(1);
-        client.publish("t/x", QOS_1, "after suback", "entity", "a1");
+        client.publish(topic + "/x", QOS_1, "after suback", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("after suback"));
     }
 
     @Test
     void shouldRefuseWhatIsNotActiveInTimeAndLeaveNothing() {
-        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(impatient, "c");
-        Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", ONE));
+        Mqtt5SubAck suback = refused(() -> client.subscribe(topic, QOS_1, "neighborhood", ONE));
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("the resolver has not answered");
         assertThat(client.isConnected()).isTrue();
@@ -107,8 +118,9 @@ class SubscribeIT {
     @Test
     void shouldAnswerAPingWhileASubscribeWaits() throws IOException {
         pipeline.sendApplied = false;
+        stack.endSessionAfterTest(edge, "c");
         try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
-            client.subscribe(RawMqtt.userProperties(1, "neighborhood", ONE), "t", 1);
+            client.subscribe(RawMqtt.userProperties(1, "neighborhood", ONE), topic, 1);
             await().until(() -> !pipeline.interests().isEmpty());
 
             client.send(PINGREQ, new byte[0]);
@@ -122,8 +134,9 @@ class SubscribeIT {
     /** An application sends this sequence of packets when its user moves the view of a map. */
     @Test
     void shouldServeSubscriptionsThatFollowAnUnsubscribeWithoutAWait() throws IOException {
+        stack.endSessionAfterTest(edge, "c");
         try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
-            client.unsubscribeAndSubscribe("before", "neighborhood", Map.of("t/1", ONE, "t/2", TWO));
+            client.unsubscribeAndSubscribe("before", "neighborhood", Map.of(topic + "/1", ONE, topic + "/2", TWO));
 
             await().untilAsserted(() -> assertThat(edge.subscriptions("c")).hasSize(2));
         }
@@ -131,11 +144,10 @@ class SubscribeIT {
 
     @Test
     void shouldLeaveNothingOfAClientThatGoesWhileItWaits() {
-        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.silentFor.add(N1);
         MqttTestClient client = stack.client(impatient, "c");
         CompletableFuture<Mqtt5SubAck> suback =
-                client.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE));
+                client.async().subscribe(MqttPackets.subscription(topic, QOS_1, "neighborhood", ONE));
         await().until(() -> !pipeline.requests.isEmpty());
         client.disconnect();
         awaitNothingLeft();
@@ -148,20 +160,21 @@ class SubscribeIT {
     @Test
     void shouldReplaceMakeBeforeBreakAndKeepTheOldOneWhenRefused() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "id");
+        client.subscribe(topic, QOS_1, "neighborhood", ONE, "neighborhood-id", "id");
         pipeline.refusals.put(N2, new Refusal(0x97, "busy"));
-        Mqtt5SubAck suback = refused(() -> client.subscribe("t", QOS_1, "neighborhood", TWO, "neighborhood-id", "id"));
+        Mqtt5SubAck suback =
+                refused(() -> client.subscribe(topic, QOS_1, "neighborhood", TWO, "neighborhood-id", "id"));
         assertThat(suback.getReasonString().orElseThrow().toString()).contains("busy");
-        client.publish("t", QOS_1, "old", "entity", "a1");
+        client.publish(topic, QOS_1, "old", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("old"));
 
         pipeline.refusals.clear();
-        client.subscribe("t", QOS_1, "neighborhood", TWO, "neighborhood-id", "id");
+        client.subscribe(topic, QOS_1, "neighborhood", TWO, "neighborhood-id", "id");
         await().untilAsserted(() -> assertThat(pipeline.interests())
                 .extracting(i -> i.neighborhood())
                 .containsExactly(N2));
-        client.publish("t", QOS_1, "no more", "entity", "a1");
-        client.publish("t", QOS_1, "new", "entity", "b1");
+        client.publish(topic, QOS_1, "no more", "entity", "a1");
+        client.publish(topic, QOS_1, "new", "entity", "b1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("old", "new"));
         assertThat(stack.subscriptions()).hasSize(1);
     }
@@ -170,12 +183,12 @@ class SubscribeIT {
     void shouldShareOneInterestAndReleaseItWithTheLastClient() {
         MqttTestClient first = stack.client(edge, "first");
         MqttTestClient second = stack.client(edge, "second");
-        first.subscribe("t", QOS_1, "neighborhood", ONE);
-        second.subscribe("t", QOS_1, "neighborhood", ONE);
+        first.subscribe(topic, QOS_1, "neighborhood", ONE);
+        second.subscribe(topic, QOS_1, "neighborhood", ONE);
         first.disconnect();
         await().untilAsserted(() -> assertThat(stack.subscriptions()).hasSize(1));
         assertThat(stack.table(stack.topics.interests())).hasSize(1);
-        second.publish("t", QOS_1, "x", "entity", "a1");
+        second.publish(topic, QOS_1, "x", "entity", "a1");
         await().untilAsserted(() -> assertThat(second.payloads()).containsExactly("x"));
         second.disconnect();
         awaitNothingLeft();
@@ -184,18 +197,18 @@ class SubscribeIT {
     @Test
     void shouldHoldSeveralNeighborhoodsOnOneFilterAndUnsubscribeThemById() {
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("t", MqttQos.AT_MOST_ONCE, "neighborhood", ONE, "neighborhood-id", "one");
+        client.subscribe(topic, MqttQos.AT_MOST_ONCE, "neighborhood", ONE, "neighborhood-id", "one");
         Mqtt5SubAck granted =
-                client.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", TWO, "neighborhood-id", "two");
+                client.subscribe(topic, MqttQos.EXACTLY_ONCE, "neighborhood", TWO, "neighborhood-id", "two");
         assertThat(granted.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.GRANTED_QOS_2);
-        client.publish("t", QOS_1, "x", "entity", "both");
+        client.publish(topic, QOS_1, "x", "entity", "both");
         await().untilAsserted(() -> assertThat(client.received()).hasSize(1));
         assertThat(propertyValues(client.received().peek(), "neighborhood-id")).containsExactlyInAnyOrder("one", "two");
         assertThat(client.received().peek().getQos()).as("the highest").isEqualTo(QOS_1);
 
         Mqtt5UnsubAck byId = client.blocking()
                 .unsubscribe(Mqtt5Unsubscribe.builder()
-                        .topicFilter("t")
+                        .topicFilter(topic)
                         .addTopicFilter("other")
                         .userProperties(
                                 MqttPackets.userProperties("neighborhood-id", "nobody", "neighborhood-id", "one"))
@@ -204,13 +217,13 @@ class SubscribeIT {
         assertThat(stack.subscriptions()).hasSize(1);
         await().untilAsserted(
                         () -> assertThat(stack.table(stack.topics.interests())).hasSize(1));
-        client.publish("t", QOS_1, "not this", "entity", "a1");
-        client.publish("t", QOS_1, "y", "entity", "both");
+        client.publish(topic, QOS_1, "not this", "entity", "a1");
+        client.publish(topic, QOS_1, "y", "entity", "both");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x", "y"));
 
-        client.subscribe("t", QOS_1);
+        client.subscribe(topic, QOS_1);
         client.blocking()
-                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter("t").build());
+                .unsubscribe(Mqtt5Unsubscribe.builder().topicFilter(topic).build());
         assertThat(stack.subscriptions()).isEmpty();
         awaitNothingLeft();
     }
@@ -218,10 +231,10 @@ class SubscribeIT {
     @Test
     void shouldExecuteWhatAClientSendsWithoutWaitingForItsSuback() {
         pipeline.sendApplied = false;
-        MqttTestClient client = MqttTestClient.create(edge.port(), "c").startSession(60);
-        var unused = client.subscribeAsync("t", 1);
+        MqttTestClient client = stack.persistentClient(edge.port(), "c").startSession(60);
+        var unused = client.subscribeAsync(topic, 1);
         await().until(() -> !pipeline.interests().isEmpty());
-        var acknowledged = client.publishAsync("t", 1, "own");
+        var acknowledged = client.publishAsync(topic, 1, "own");
         await().until(() -> pipeline.requests.size() >= 3);
         assertThat(acknowledged).isNotDone();
 
@@ -236,14 +249,14 @@ class SubscribeIT {
         client.blocking()
                 .subscribe(Mqtt5Subscribe.builder()
                         .addSubscription()
-                        .topicFilter("t")
+                        .topicFilter(topic)
                         .qos(QOS_1)
                         .noLocal(true)
                         .applySubscription()
                         .userProperties(MqttPackets.userProperties("neighborhood", ONE))
                         .build());
-        client.publish("t", QOS_1, "own", "entity", "a1");
-        stack.client(edge, "d").publish("t", QOS_1, "other's", "entity", "a1");
+        client.publish(topic, QOS_1, "own", "entity", "a1");
+        stack.client(edge, "d").publish(topic, QOS_1, "other's", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("other's"));
     }
 
@@ -252,23 +265,23 @@ class SubscribeIT {
         MqttTestClient publisher = stack.client(edge, "p");
         publisher
                 .blocking()
-                .publish(MqttPackets.message("mixed", QOS_1, "retained")
+                .publish(MqttPackets.message(topic, QOS_1, "retained")
                         .extend()
                         .retain(true)
                         .build());
         MqttTestClient client = stack.client(edge, "c");
-        client.subscribe("mixed", QOS_1, "neighborhood", ONE);
+        client.subscribe(topic, QOS_1, "neighborhood", ONE);
         MqttTestClient withWill = MqttTestClient.create(edge.port(), "m");
         withWill.blocking()
                 .connectWith()
-                .willPublish(MqttPackets.message("mixed", QOS_1, "will"))
+                .willPublish(MqttPackets.message(topic, QOS_1, "will"))
                 .send();
         withWill.blocking()
                 .disconnectWith()
                 .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
                 .send();
-        publisher.publish("mixed", QOS_1, "plain");
-        publisher.publish("mixed", QOS_1, "spatial", "entity", "a1");
+        publisher.publish(topic, QOS_1, "plain");
+        publisher.publish(topic, QOS_1, "spatial", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).contains("spatial"));
         assertThat(client.payloads()).containsExactly("spatial");
     }
@@ -277,12 +290,12 @@ class SubscribeIT {
     void shouldKeepANeighborhoodForAnOfflineSessionUntilItExpires() {
         try (MqttTestClient offline =
                 MqttTestClient.create(edge.port(), "offline").startSession(600)) {
-            offline.subscribe("t", MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
+            offline.subscribe(topic, MqttQos.EXACTLY_ONCE, "neighborhood", ONE, "neighborhood-id", "here");
         }
         MqttTestClient publisher = stack.client(edge, "p");
-        publisher.publish("t", QOS_1, "at 1", "entity", "a1");
-        publisher.publish("t", MqttQos.EXACTLY_ONCE, "at 2", "entity", "a1");
-        publisher.publish("t", MqttQos.AT_MOST_ONCE, "at 0", "entity", "a1");
+        publisher.publish(topic, QOS_1, "at 1", "entity", "a1");
+        publisher.publish(topic, MqttQos.EXACTLY_ONCE, "at 2", "entity", "a1");
+        publisher.publish(topic, MqttQos.AT_MOST_ONCE, "at 0", "entity", "a1");
         await().until(() -> stack.count("hereabouts.edge.dropped", "reason", "offline", "qos", "0") == 1);
 
         try (MqttTestClient again = MqttTestClient.create(edge.port(), "offline")) {
@@ -304,7 +317,7 @@ class SubscribeIT {
     void shouldKnowASessionThatEndedJustBeforeItsClientCameBack(End end) {
         MqttTestClient offline = MqttTestClient.create(edge.port(), "offline");
         offline.startSession(60);
-        offline.subscribe("t", QOS_1, "neighborhood", ONE);
+        offline.subscribe(topic, QOS_1, "neighborhood", ONE);
         assertThat(stack.subscriptions()).hasSize(1);
         offline.blocking()
                 .disconnectWith()
@@ -324,13 +337,12 @@ class SubscribeIT {
 
     @Test
     void shouldRefuseAPlainSubscriptionThatNoRouterConfirms() {
-        Edge impatient = edge("impatient", Duration.ofSeconds(1));
         pipeline.sendApplied = false;
         var mqtt3 = Mqtt3Client.builder().serverPort(impatient.port()).buildBlocking();
         mqtt3.connect();
-        var unused = mqtt3.toAsync().subscribeWith().topicFilter("t").send();
+        var unused = mqtt3.toAsync().subscribeWith().topicFilter(topic).send();
 
-        Mqtt5SubAck suback = refused(() -> stack.client(impatient, "c").subscribe("t", QOS_1));
+        Mqtt5SubAck suback = refused(() -> stack.client(impatient, "c").subscribe(topic, QOS_1));
 
         assertThat(suback.getReasonCodes()).containsExactly(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
         await("the MQTT 3 client is disconnected").until(() -> !mqtt3.getState().isConnected());
@@ -342,16 +354,16 @@ class SubscribeIT {
         MqttTestClient client = stack.client(edge, "c");
         List<String> plain = List.of("plain", "$share/g/t", "$SYS/#", "$hereabouts/neighborhoods/#");
         plain.forEach(filter -> client.subscribe(filter, QOS_1));
-        client.subscribe("t", QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
+        client.subscribe(topic, QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
         client.subscribe("u", QOS_1, "neighborhood", ONE, "neighborhood-id", "one");
 
-        assertThat(unsubscribe(client, List.of("t", "plain"), "neighborhood-id", "two")
+        assertThat(unsubscribe(client, List.of(topic, "plain"), "neighborhood-id", "two")
                         .getReasonCodes())
                 .containsExactly(NO_SUBSCRIPTIONS_EXISTED, NO_SUBSCRIPTIONS_EXISTED);
-        Mqtt5UnsubAck misspelled = unsubscribe(client, List.of("t", "plain"), "neighbourhood-id", "two");
+        Mqtt5UnsubAck misspelled = unsubscribe(client, List.of(topic, "plain"), "neighbourhood-id", "two");
         assertThat(misspelled.getReasonCodes()).containsExactly(NO_SUBSCRIPTIONS_EXISTED, NO_SUBSCRIPTIONS_EXISTED);
         assertThat(misspelled.getReasonString().orElseThrow().toString()).contains("expected neighborhood-id");
-        assertThat(unsubscribe(client, List.of("other", "t"), "neighborhood-id", "one")
+        assertThat(unsubscribe(client, List.of("other", topic), "neighborhood-id", "one")
                         .getReasonCodes())
                 .containsExactly(NO_SUBSCRIPTIONS_EXISTED, SUCCESS);
         assertThat(unsubscribe(client, List.of("u", "u")).getReasonCodes())
@@ -373,14 +385,14 @@ class SubscribeIT {
     void shouldAcceptLineBreaksAndTabsOnlyInTheUserPropertiesOfASubscribe() {
         MqttTestClient client = stack.client(edge, "c");
 
-        client.subscribe("t", QOS_1, "neighborhood", ONE.replace("[", "[\r\n\t") + "\n");
-        client.publish("t", QOS_1, "x", "entity", "a1");
+        client.subscribe(topic, QOS_1, "neighborhood", ONE.replace("[", "[\r\n\t") + "\n");
+        client.publish(topic, QOS_1, "x", "entity", "a1");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("x"));
 
         List<Function<MqttTestClient, Future<?>>> malformed = List.of(
-                c -> c.subscribeAsync("t\n", 1),
-                c -> c.async().subscribe(MqttPackets.subscription("t", QOS_1, "neighborhood", ONE + "\u0007")),
-                c -> c.publishAsync(MqttPackets.message("t", QOS_1, "x", "k", "a\nb")));
+                c -> c.subscribeAsync(topic + "\n", 1),
+                c -> c.async().subscribe(MqttPackets.subscription(topic, QOS_1, "neighborhood", ONE + "\u0007")),
+                c -> c.publishAsync(MqttPackets.message(topic, QOS_1, "x", "k", "a\nb")));
         for (var send : malformed) {
             MqttTestClient refused = stack.client(edge, "refused");
             var unused = send.apply(refused);

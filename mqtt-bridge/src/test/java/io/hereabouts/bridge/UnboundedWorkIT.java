@@ -21,18 +21,18 @@ import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import java.nio.file.Path;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,7 +50,9 @@ class UnboundedWorkIT {
 
     private static final String DEEP_TOPIC = "a/".repeat(29_999) + "a";
 
-    @AutoClose
+    @RegisterExtension
+    static final SharedStack<SecuredStack> STACK = SharedStack.of(SecuredStack::new);
+
     private SecuredStack secured;
 
     private static String sum(String term, int count) {
@@ -58,8 +60,8 @@ class UnboundedWorkIT {
     }
 
     @BeforeEach
-    void start(@TempDir Path directory) {
-        secured = new SecuredStack(directory);
+    void start() {
+        secured = STACK.get();
     }
 
     /**
@@ -70,8 +72,8 @@ class UnboundedWorkIT {
     void assertThatOthersAreServed() {
         for (int i = 0; i < 4; i++) {
             try (MqttTestClient other = secured.connected("other-" + i, "root")) {
-                other.subscribe("others", AT_LEAST_ONCE, "content-filter", "payload > 1");
-                other.publish("others", AT_LEAST_ONCE, "2", "entity", "road/1");
+                other.subscribe(secured.name("others"), AT_LEAST_ONCE, "content-filter", "payload > 1");
+                other.publish(secured.name("others"), AT_LEAST_ONCE, "2", "entity", "road/1");
                 await().until(() -> other.payloads().contains("2"));
             }
         }
@@ -164,7 +166,10 @@ class UnboundedWorkIT {
         assertThat(publish("root", retained)).isEqualTo(new Ack(0x90, "topic name has 30000 levels, the limit is 900"));
         assertThat(publish("root", request).code()).isEqualTo(0x90);
         assertThat(publish(
-                        "root", retained.extend().topic("a/".repeat(899) + "a").build()))
+                        "root",
+                        retained.extend()
+                                .topic(secured.name("a/".repeat(899) + "a"))
+                                .build()))
                 .isEqualTo(Ack.SUCCESS);
     }
 
@@ -255,11 +260,12 @@ class UnboundedWorkIT {
         assertThat(subscribe("watcher", "traffic/#", "neighborhood", SecuredStack.ZONE))
                 .isEqualTo(Ack.SUCCESS);
 
-        assertThat(secured.stack.records(secured.stack.topics.interests()))
+        assertThat(secured.records(secured.topics.interests()))
                 .anyMatch(record -> "watcher".equals(UserHeader.read(record.headers())));
     }
 
     @Test
+    @OwnStack("can use up the CPU quota of the user root")
     void shouldRefuseAWillWithATangledGeofence() {
         Mqtt5Publish will = message("t", AT_LEAST_ONCE, "", "geofence", HostileGeometries.bandWithCrossingHoles(860));
 

@@ -10,14 +10,15 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,14 +30,19 @@ class UnusualSubscribersIT {
     private static final byte[] SESSION = {0x11, 0, 0, 0, 60};
     private static final byte[] SESSION_AND_PACKETS_OF_256 = {0x11, 0, 0, 0, 60, 0x27, 0, 0, 1, 0};
 
-    @AutoClose
-    private final EdgeStack stack = new EdgeStack();
+    @RegisterExtension
+    static final SharedStack<EdgeStack> STACK = EdgeStack.shared(stack -> stack.edge("e"));
 
-    private final Edge edge = stack.edge("e");
+    private EdgeStack stack;
+    private Edge edge;
+    private String topic;
     private MqttTestClient publisher;
 
     @BeforeEach
     void start() {
+        stack = STACK.get();
+        edge = stack.startedEdge("e");
+        topic = stack.name("t");
         stack.pipeline().define(EdgeStack.neighborhood(ZONE), "x");
         publisher = stack.client(edge, "publisher");
     }
@@ -45,7 +51,7 @@ class UnusualSubscribersIT {
     void shouldContinueAfterAMessageOfQos2ThatItsClientRefused() throws IOException {
         try (RawMqtt reader = reader(SESSION)) {
             subscribe(reader);
-            publisher.publish("t", MqttQos.EXACTLY_ONCE, "unwanted", "entity", "x");
+            publisher.publish(topic, MqttQos.EXACTLY_ONCE, "unwanted", "entity", "x");
             reader.refuseQos2();
 
             assertGetsMore(reader);
@@ -57,7 +63,7 @@ class UnusualSubscribersIT {
         byte[] packetId;
         try (RawMqtt reader = reader(SESSION)) {
             subscribe(reader);
-            publisher.publish("t", MqttQos.EXACTLY_ONCE, "kept", "entity", "x");
+            publisher.publish(topic, MqttQos.EXACTLY_ONCE, "kept", "entity", "x");
             packetId = reader.receiveQos2();
             reader.acknowledge(packetId);
 
@@ -76,7 +82,7 @@ class UnusualSubscribersIT {
         byte[] packetId;
         try (RawMqtt reader = reader(SESSION)) {
             subscribe(reader);
-            publisher.publish("t", MqttQos.EXACTLY_ONCE, "large".repeat(100), "entity", "x");
+            publisher.publish(topic, MqttQos.EXACTLY_ONCE, "large".repeat(100), "entity", "x");
             packetId = reader.receiveQos2();
         }
 
@@ -112,7 +118,7 @@ class UnusualSubscribersIT {
     void shouldKeepMegabytesOfQos0ForASlowClient() {
         try (MqttTestClient reader = holdingUpItsQueue()) {
             for (int i = 0; i < 40; i++) {
-                publisher.publish("t", MqttQos.AT_MOST_ONCE, "x".repeat(200_000), "entity", "x");
+                publisher.publish(topic, MqttQos.AT_MOST_ONCE, "x".repeat(200_000), "entity", "x");
             }
             awaitRead();
 
@@ -131,13 +137,13 @@ class UnusualSubscribersIT {
                     .put(IN_ZONE)
                     .put(identifier)
                     .array();
-            reader.subscribe(properties, "t", withAllProperties ? 1 : 0);
+            reader.subscribe(properties, topic, withAllProperties ? 1 : 0);
             assertThat(reader.granted(1)).hasSize(1);
 
             List<CompletableFuture<?>> acks = new ArrayList<>();
             for (int bytes = 200; bytes > 50; bytes--) {
                 var message = Mqtt5Publish.builder()
-                        .topic("t")
+                        .topic(topic)
                         .qos(MqttQos.AT_LEAST_ONCE)
                         .payload(new byte[bytes])
                         .userProperties(MqttPackets.userProperties("entity", "x", "unit", "°C"));
@@ -172,42 +178,43 @@ class UnusualSubscribersIT {
                 .receiveMaximum(1)
                 .applyRestrictions()
                 .send();
-        reader.subscribe("t", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
-        publisher.subscribe("marker", MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
-        publisher.publish("t", MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
+        reader.subscribe(topic, MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+        publisher.subscribe(stack.name("marker"), MqttQos.AT_LEAST_ONCE, "neighborhood", ZONE);
+        publisher.publish(topic, MqttQos.AT_LEAST_ONCE, "first", "entity", "x");
         await().until(() -> !reader.received().isEmpty());
         return reader;
     }
 
     /** Waits until the edge has read all earlier publications from Kafka. */
     private void awaitRead() {
-        publisher.publish("marker", MqttQos.AT_LEAST_ONCE, "", "entity", "x");
+        publisher.publish(stack.name("marker"), MqttQos.AT_LEAST_ONCE, "", "entity", "x");
         await().until(() -> !publisher.received().isEmpty());
     }
 
     private void publishExpiring(String payload, int seconds) {
         publisher
                 .blocking()
-                .publish(MqttPackets.message("t", MqttQos.AT_LEAST_ONCE, payload, "entity", "x")
+                .publish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, "entity", "x")
                         .extend()
                         .messageExpiryInterval(seconds)
                         .build());
     }
 
     private RawMqtt reader(byte[] properties) throws IOException {
+        stack.endSessionAfterTest(edge, "r");
         RawMqtt reader = new RawMqtt(edge.port());
         reader.connect(new byte[] {'r'}, "", "", properties, /* cleanStart= */ false);
         assertThat(reader.reason()).isZero();
         return reader;
     }
 
-    private static void subscribe(RawMqtt reader) throws IOException {
-        reader.subscribe(IN_ZONE, "t", 2);
+    private void subscribe(RawMqtt reader) throws IOException {
+        reader.subscribe(IN_ZONE, topic, 2);
         assertThat(reader.granted(1)).containsExactly(2);
     }
 
     private void assertGetsMore(RawMqtt reader) throws IOException {
-        publisher.publish("t", MqttQos.EXACTLY_ONCE, "more", "entity", "x");
+        publisher.publish(topic, MqttQos.EXACTLY_ONCE, "more", "entity", "x");
         reader.complete(reader.receiveUpToPubrel());
     }
 }

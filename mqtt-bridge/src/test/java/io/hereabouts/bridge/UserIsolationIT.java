@@ -17,22 +17,21 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.services.Tokens;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,34 +51,46 @@ class UserIsolationIT {
               relay: {relays: true}
               plain: {subscribe: [{topics: '#', within: plain}]}
               billing: {subscribe: [{topics: trips/#, groups: [billing, 'of-${username}']}]}
+              customer: {subscribe: [{topics: parking/#, within: {neighborhoods: [gold]}}]}
             """;
 
-    private final List<AutoCloseable> opened = new ArrayList<>();
+    /** A stack whose security file also has {@link #MORE_ROLES} and {@link #GOLD}, and admits anonymous readers. */
+    static final class MoreRoles extends SecuredStack {
 
-    @AutoClose
-    private SecuredStack secured;
+        final String initialText = "anonymous: {roles: [reader]}\n"
+                + text().replace("  zone-17: ", "  gold: " + GOLD + "\n  zone-17: ")
+                + MORE_ROLES;
+
+        MoreRoles(Path directory) {
+            super(directory);
+            try {
+                apply(initialText);
+            } catch (RuntimeException e) {
+                close();
+                throw e;
+            }
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<MoreRoles> STACK = SharedStack.of(MoreRoles::new);
+
+    private MoreRoles secured;
 
     private String file;
 
     @BeforeEach
-    void start(@TempDir Path directory) {
-        secured = new SecuredStack(directory);
-        file = "anonymous: {roles: [reader]}\n" + secured.text() + MORE_ROLES;
-        secured.apply(file);
-    }
-
-    @AfterEach
-    void closeClientsAndEdges() throws Exception {
-        while (!opened.isEmpty()) {
-            opened.remove(opened.size() - 1).close();
-        }
+    void start() {
+        secured = STACK.get();
+        file = secured.initialText;
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldLeaveRetainedMemoryToOtherUsersOnEveryEdge() {
-        MqttTestClient alice = client(secured.edge, "filler", "alice").connect();
+        MqttTestClient alice = secured.client(secured.edge, "filler", "alice").connect();
         MqttTestClient testator = connectWithWill(
-                client(secured.edge, "testator", "alice"),
+                secured.client(secured.edge, "testator", "alice"),
                 retained("alice", "will").extend().payload(new byte[20_000]).build(),
                 0);
         List<Ack> answers = IntStream.range(0, 67)
@@ -88,10 +99,10 @@ class UserIsolationIT {
         assertThat(answers).filteredOn(Ack.SUCCESS::equals).hasSizeBetween(50, 60);
         assertThat(answers.get(66).reason()).contains("the user's share of edge.retained-bytes");
 
-        Edge later = open(secured.another("later"));
-        MqttTestClient bob = client(later, "modest", "bob").connect();
+        Edge later = secured.another("later");
+        MqttTestClient bob = secured.client(later, "modest", "bob").connect();
         assertThat(bob.publishAsync(retained("bob", "m")).join()).isEqualTo(Ack.SUCCESS);
-        MqttTestClient again = client(later, "f", "alice").connect();
+        MqttTestClient again = secured.client(later, "f", "alice").connect();
         assertThat(again.publishAsync(retained("alice", "more")).join().code()).isEqualTo(0x97);
         assertThat(again.publishAsync(retained("alice", "m0")).join()).isEqualTo(Ack.SUCCESS);
         MqttTestClient reader = withRoles("late-reader", "reader").connect();
@@ -106,12 +117,13 @@ class UserIsolationIT {
     /** A null user stands for the anonymous clients, which all count as one user. */
     @ParameterizedTest
     @CsvSource({"alice, secret", ","})
+    @OwnStack("adds an edge")
     void shouldLeaveConnectionsToOtherUsers(@Nullable String user, @Nullable String password) {
-        Edge small = open(secured.another(
+        Edge small = secured.another(
                 "small",
-                edge -> edge.listen(new Listeners(
-                        "localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 15, false))));
-        IntFunction<Integer> connect = i -> open(MqttTestClient.builder(small.port(), "many-" + i)
+                edge -> edge.listen(
+                        new Listeners("localhost", Map.of(MqttListener.TCP, 0), "/mqtt", Optional.empty(), 15, false)));
+        IntFunction<Integer> connect = i -> secured.add(MqttTestClient.builder(small.port(), "many-" + i)
                         .credentials(user, password)
                         .build())
                 .tryConnect();
@@ -119,7 +131,7 @@ class UserIsolationIT {
         assertThat(codes).endsWith(0, 0x97, 0x97, 0x97);
         assertThat(connect.apply(0)).as("a reconnect").isZero();
 
-        MqttTestClient bob = client(small, "one", "bob").connect();
+        MqttTestClient bob = secured.client(small, "one", "bob").connect();
         bob.subscribe("chat/bob", QOS_1);
         bob.publish("chat/bob", QOS_1, "served");
         await().until(() -> bob.payloads().contains("served"));
@@ -169,14 +181,13 @@ class UserIsolationIT {
     @ParameterizedTest
     @CsvSource({"reader, 0x87", "watcher, 0x87", "reader surveyor, 0", "customer, 0"})
     void shouldGrantAStageFilterOnlyWithReadWorldOrForANamedNeighborhood(String roles, int code) {
-        secured.apply(file.replace("  zone-17: ", "  gold: " + GOLD + "\n  zone-17: ")
-                + "  customer: {subscribe: [{topics: parking/#, within: {neighborhoods: [gold]}}]}\n");
         MqttTestClient client = withRoles("filterer", roles.split(" ")).connect();
 
         assertThat(subscribe(client, "parking/x", "neighborhood", GOLD).code()).isEqualTo(code);
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldRemoveASubscriptionWithAStageFilterWhenReadWorldIsRevoked() {
         MqttTestClient filtering = withRoles("filtering", "reader", "surveyor").connect();
         MqttTestClient other = withRoles("not-filtering", "reader", "surveyor").connect();
@@ -205,7 +216,7 @@ class UserIsolationIT {
 
     @Test
     void shouldGrantAGeofenceOnlyWhereTheGrantSaysSo() {
-        MqttTestClient root = client(secured.edge, "unfenced", "root").connect();
+        MqttTestClient root = secured.client(secured.edge, "unfenced", "root").connect();
         MqttTestClient reader = withRoles("fenced", "reader").connect();
 
         assertThat(subscribe(root, "t", "geofence", AROUND_PARIS).code()).isEqualTo(0x87);
@@ -214,20 +225,20 @@ class UserIsolationIT {
 
     @Test
     void shouldBelieveAnyLocationUnlessTheUserIsPinned() {
-        MqttTestClient pinned = client(secured.edge, "pinned", "sign").connect();
-        MqttTestClient free = client(secured.edge, "free", "root").connect();
-        pinned.subscribe("alerts", QOS_1);
-        free.subscribe("alerts", QOS_1);
+        MqttTestClient pinned = secured.client(secured.edge, "pinned", "sign").connect();
+        MqttTestClient free = secured.client(secured.edge, "free", "root").connect();
+        pinned.subscribe(secured.name("alerts"), QOS_1);
+        free.subscribe(secured.name("alerts"), QOS_1);
         Mqtt5Publish move = message("hereabouts/location", QOS_1, "POINT (8.66 50.11)");
-        Mqtt5Publish fix = message("t", QOS_1, "", "entity", "car", "location", "POINT (8.66 50.11)");
+        Mqtt5Publish fix = message("t", QOS_1, "", "entity", secured.name("car"), "location", "POINT (8.66 50.11)");
 
         for (Mqtt5Publish report : List.of(move, fix)) {
             assertThat(pinned.publishAsync(report).join().code()).isEqualTo(0x87);
             assertThat(free.publishAsync(report).join()).isEqualTo(Ack.SUCCESS);
         }
 
-        free.publish("alerts", QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)");
-        free.publish("alerts", QOS_1, "for Paris", "geofence", AROUND_PARIS);
+        free.publish(secured.name("alerts"), QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)");
+        free.publish(secured.name("alerts"), QOS_1, "for Paris", "geofence", AROUND_PARIS);
         await().untilAsserted(() -> assertThat(free.payloads()).containsExactly("for Frankfurt"));
         await().untilAsserted(() -> assertThat(pinned.payloads()).containsExactly("for Paris"));
     }
@@ -235,22 +246,32 @@ class UserIsolationIT {
     @Test
     void shouldRevealNothingToAClientThatMovesWithoutAGrantForGeofencesOrIsPinned() {
         String frankfurt = "POINT (8.66 50.11)";
-        MqttTestClient unfenced = client(secured.edge, "unfenced-mover", "root").connect();
-        MqttTestClient pinned = client(secured.edge, "pinned-mover", "sign").connect();
+        MqttTestClient unfenced =
+                secured.client(secured.edge, "unfenced-mover", "root").connect();
+        MqttTestClient pinned =
+                secured.client(secured.edge, "pinned-mover", "sign").connect();
         unfenced.blocking()
-                .publish(message("places", QOS_1, "located", "entity", "car", "location", frankfurt)
+                .publish(message(
+                                secured.name("places"),
+                                QOS_1,
+                                "located",
+                                "entity",
+                                secured.name("car"),
+                                "location",
+                                frankfurt)
                         .extend()
                         .retain(true)
                         .build());
         unfenced.blocking()
-                .publish(message("alerts", QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)")
+                .publish(message(secured.name("alerts"), QOS_1, "for Frankfurt", "geofence", "CIRCLE (8.66 50.11, 500)")
                         .extend()
                         .retain(true)
                         .build());
-        assertThat(subscribe(unfenced, "places", "geofence", "AROUND (500)").code())
+        assertThat(subscribe(unfenced, secured.name("places"), "geofence", "AROUND (500)")
+                        .code())
                 .isEqualTo(0x87);
-        unfenced.subscribe("places", QOS_1);
-        pinned.subscribe("alerts", QOS_1);
+        unfenced.subscribe(secured.name("places"), QOS_1);
+        pinned.subscribe(secured.name("alerts"), QOS_1);
         await().until(() -> unfenced.payloads().contains("located"));
 
         for (String place : List.of(frankfurt, "POINT (0 1)", frankfurt)) {
@@ -261,12 +282,13 @@ class UserIsolationIT {
                     .isEqualTo(0x87);
         }
 
-        List.of("places", "alerts").forEach(topic -> unfenced.publish(topic, QOS_1, "end"));
+        List.of(secured.name("places"), secured.name("alerts")).forEach(topic -> unfenced.publish(topic, QOS_1, "end"));
         await().untilAsserted(() -> assertThat(unfenced.payloads()).containsExactly("located", "end"));
         await().untilAsserted(() -> assertThat(pinned.payloads()).containsExactly("end"));
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldKeepOtherReadersOutOfAReservedGroup() {
         MqttTestClient member = withRoles("member", "billing").connect();
         MqttTestClient thief = withRoles("thief", "reader").connect();
@@ -286,38 +308,39 @@ class UserIsolationIT {
         thief.subscribe("$share/open/trips/#", QOS_1);
         secured.apply(file.replace("[billing,", "[billing, open,"));
         assertThat(thief.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
-        client(secured.edge, "taxi", "root").connect().publish("trips/1", QOS_1, "fare");
+        secured.client(secured.edge, "taxi", "root").connect().publish("trips/1", QOS_1, "fare");
         await("one copy for each group").until(() -> member.received().size() == 4);
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldPublishOnlyTheWillsThatAreStillGrantedAndEndRevokedOfflineSessions() {
         MqttTestClient reader = willReader();
-        double revoked = revokedWills();
-        MqttTestClient online =
-                connectWithWill(client(secured.edge, "online", "alice"), message("chat/alice", QOS_1, "online"), 0);
+        MqttTestClient online = connectWithWill(
+                secured.client(secured.edge, "online", "alice"), message("chat/alice", QOS_1, "online"), 0);
         loseConnection(connectWithWill(
-                client(secured.edge, "delayed", "alice"), message("chat/alice", QOS_1, "delayed"), 600));
-        loseConnection(connectWithWill(client(secured.edge, "removed", "bob"), willAbout("bob"), 600));
-        loseConnection(connectWithWill(client(secured.edge, "granted", "alice"), willAbout("alice"), 600));
+                secured.client(secured.edge, "delayed", "alice"), message("chat/alice", QOS_1, "delayed"), 600));
+        loseConnection(connectWithWill(secured.client(secured.edge, "removed", "bob"), willAbout("bob"), 600));
+        loseConnection(connectWithWill(secured.client(secured.edge, "granted", "alice"), willAbout("alice"), 600));
 
         secured.apply(file.replace(OWN_CHAT, "").replace("  bob:", "  robert:"));
 
         loseConnection(online);
         // A Clean Start ends the session, and so makes its will due.
         List.of("delayed", "granted")
-                .forEach(id -> client(secured.edge, id, "alice").connect());
+                .forEach(id -> secured.client(secured.edge, id, "alice").connect());
 
-        await().until(() -> revokedWills() == revoked + 3 && reader.payloads().contains("alice"));
+        await().until(() -> revokedWills() == 3 && reader.payloads().contains("alice"));
         assertThat(reader.payloads()).containsExactly("alice");
         await("the client id is free")
-                .until(() -> client(secured.edge, "removed", "root").tryConnect() == 0);
+                .until(() -> secured.client(secured.edge, "removed", "root").tryConnect() == 0);
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldKeepAnOfflineSessionIfTheRemovalOfItsUserIsUndone() {
-        client(secured.edge, "offline", "bob").startSession(600).disconnect();
-        await().until(() -> secured.stack.claims("offline").size() == 1);
+        secured.client(secured.edge, "offline", "bob").startSession(600).disconnect();
+        await().until(() -> secured.claims("offline").size() == 1);
 
         // Three reloads take longer than the edge needs to check all sessions.
         for (int i = 0; i < 3; i++) {
@@ -325,37 +348,41 @@ class UserIsolationIT {
         }
         secured.apply(file);
 
-        assertThat(client(secured.edge, "offline", "bob").resumeSession(0)).isTrue();
+        assertThat(secured.client(secured.edge, "offline", "bob").resumeSession(0))
+                .isTrue();
     }
 
     @Test
     void shouldPublishADelayedPlainWillThatIsStillGranted() {
         MqttTestClient reader = willReader();
-        loseConnection(
-                connectWithWill(client(secured.edge, "short", "alice"), message("chat/alice", QOS_1, "gone"), 1));
+        loseConnection(connectWithWill(
+                secured.client(secured.edge, "short", "alice"), message("chat/alice", QOS_1, "gone"), 1));
         await().untilAsserted(() -> assertThat(reader.payloads()).containsExactly("gone"));
+        // A Clean Start ends the session, which would outlast the test.
+        secured.connected("short", "alice");
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldAuthorizeTheWillsOfAStoppedEdgeAgainBeforePublishingThem() {
         MqttTestClient reader = willReader();
-        double revoked = revokedWills();
         List<String> users = List.of("bob", "alice");
         try (Edge first = secured.another("first")) {
             for (String user : users) {
-                loseConnection(connectWithWill(client(first, "left-" + user, user), willAbout(user), 600));
+                loseConnection(connectWithWill(secured.client(first, "left-" + user, user), willAbout(user), 600));
             }
         }
         secured.apply(file.replaceFirst("(  bob:.*)driver", "$1watcher"));
 
         // A Clean Start ends the session, and so makes its will due.
-        users.forEach(user -> client(secured.edge, "left-" + user, user).connect());
+        users.forEach(user -> secured.client(secured.edge, "left-" + user, user).connect());
 
-        await().until(() -> revokedWills() > revoked && !reader.received().isEmpty());
+        await().until(() -> revokedWills() > 0 && !reader.received().isEmpty());
         assertThat(reader.payloads()).containsExactly("alice");
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldDisconnectAClientWhoseKeyIsRemovedAndKeepItsSession() throws IOException {
         MqttTestClient client = withRoles("rotated", "reader").startSession(600);
         Tokens next = new Tokens();
@@ -365,27 +392,16 @@ class UserIsolationIT {
 
         assertThat(client.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x87);
         String token = next.token("rotated", Instant.now().plusSeconds(600), "reader");
-        assertThat(open(secured.client("rotated", null, token)).resumeSession(0))
-                .isTrue();
+        assertThat(secured.client("rotated", null, token).resumeSession(0)).isTrue();
     }
 
     private double revokedWills() {
-        return secured.stack.count("hereabouts.edge.wills", "outcome", "revoked");
-    }
-
-    private <T extends AutoCloseable> T open(T resource) {
-        opened.add(resource);
-        return resource;
-    }
-
-    private MqttTestClient client(Edge edge, String id, String user) {
-        return open(secured.client(edge, id, user));
+        return secured.count("hereabouts.edge.wills", "outcome", "revoked");
     }
 
     /** Returns a client that authenticates by a token with these roles. Its user name is its client id. */
     private MqttTestClient withRoles(String id, String... roles) {
-        return open(
-                secured.client(id, null, secured.issuer.token(id, Instant.now().plusSeconds(600), roles)));
+        return secured.client(id, null, secured.issuer.token(id, Instant.now().plusSeconds(600), roles));
     }
 
     private MqttTestClient willReader() {

@@ -11,133 +11,126 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.docs.AsyncApi;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the console's operations API on two edges with a security file. */
+/**
+ * Tests the console's operations API on two edges with a security file. The assertions quote client ids and entities,
+ * so these have no prefix. Give each test its own client ids, and its own topic names to publish to.
+ */
 class AdministrationIT {
 
     private static final String AREA = """
             {"stages": [{"references": ["zone/1"], "moving": true}]}""";
 
-    private final Started started = new Started();
-    private final HttpClient http = HttpClient.newHttpClient();
-    private int first;
-    private int second;
-    private int firstHttp;
-    private int secondHttp;
-    private int console;
-    private String topicPrefix;
+    private static final String SECURITY =
+            """
+            users:
+              root: {password: '%1$s', roles: [device, operator]}
+              chief: {password: '%1$s', roles: [operator, surveyor]}
+              ann: {password: '%1$s', roles: [device]}
+              eve: {password: '%1$s', roles: [confined]}
+              max: {password: '%1$s', roles: [confined, device]}
+              map: {password: '%1$s', roles: [confined, surveyor]}
+              guard: {password: '%1$s', roles: [guard]}
+            neighborhoods:
+              area: AREA
+              gates: {stages: [{categories: [gate]}]}
+            roles:
+              confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
+              guard: {publish: [{topics: gates, about: {neighborhoods: [gates]}}]}
+              surveyor: {permissions: [read-world, write-world]}
+              operator: {permissions: [administer]}
+              device:
+                relays: true
+                publish: [{topics: '#', about: anything}]
+                subscribe: [{topics: '#'}, {topics: fenced, geofences: true}]
+            """
+                    .replace("AREA", AREA);
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
-                users:
-                  root: {password: '%1$s', roles: [device, operator]}
-                  chief: {password: '%1$s', roles: [operator, surveyor]}
-                  ann: {password: '%1$s', roles: [device]}
-                  eve: {password: '%1$s', roles: [confined]}
-                  max: {password: '%1$s', roles: [confined, device]}
-                  map: {password: '%1$s', roles: [confined, surveyor]}
-                  guard: {password: '%1$s', roles: [guard]}
-                neighborhoods:
-                  area: %2$s
-                  gates: {stages: [{categories: [gate]}]}
-                roles:
-                  confined: {subscribe: [{topics: 'cars/#', within: {neighborhoods: [area]}, geofences: true}]}
-                  guard: {publish: [{topics: gates, about: {neighborhoods: [gates]}}]}
-                  surveyor: {permissions: [read-world, write-world]}
-                  operator: {permissions: [administer]}
-                  device:
-                    relays: true
-                    publish: [{topics: '#', about: anything}]
-                    subscribe: [{topics: '#'}, {topics: fenced, geofences: true}]
-                """
-                        .formatted(Passwords.cheapHash("secret"), AREA));
-        TestKafka kafka = started.add(TestKafka.shared());
-        topicPrefix = kafka.prefix();
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "data",
-                directory.resolve("a").toString(),
-                "edge.id",
-                "a",
-                "kafka.bootstrap-servers",
-                kafka.bootstrapServers(),
-                "topics.prefix",
-                kafka.prefix(),
-                "mqtt.port",
-                "0",
-                "console.port",
-                "0",
-                "topics.partitions",
-                "2",
-                "edge.locate-entities",
-                "*",
-                "security.file",
-                security.toString()));
-        EmbeddedStack stack = started.add(
-                EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
-        OpsEndpoint ofStack = endpoint();
-        stack.serve(ofStack);
-        firstHttp = ofStack.port();
-        OpsEndpoint endpoint = endpoint();
-        Edge edge = started.add(Edge.launch(
-                Wiring.of(Settings.load(Optional.empty(), settings, Map.of())).edge(EdgeId.of("b")),
-                endpoint.metrics()));
-        edge.serve(endpoint);
-        first = stack.mqttPort();
-        second = edge.port();
-        secondHttp = endpoint.port();
-        console = stack.startConsole(new SimpleMeterRegistry()).port();
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(
-                        () -> assertThat(get("edges").findValuesAsText("state")).containsExactly("ready", "ready"));
-        as("map")
-                .expect(
+    /** A stack with a console and the edges a and b, each with its own HTTP server. */
+    private static final class TwoServedEdges extends Cluster {
+
+        final ServedStack first;
+        final Edge second;
+        final int secondHttp;
+        final URI console;
+
+        TwoServedEdges(Path directory) throws Exception {
+            super(directory, 2);
+            try {
+                first = startServedStack(List.of(), secure(SECURITY), "edge.id=a", "edge.locate-entities=*");
+                OpsEndpoint endpoint =
+                        add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
+                second = add(Edge.launch(
+                        first.stack().wiring().edge(EdgeId.of("b")),
+                        new CompositeMeterRegistry(Clock.SYSTEM, List.of(endpoint.metrics(), meters))));
+                second.serve(endpoint);
+                secondHttp = endpoint.port();
+                console = first.stack().startConsole(meters).url();
+                ApiClient chief = new ApiClient(console, "Authorization", HttpAuthenticator.basic("chief", "secret"));
+                await().untilAsserted(() -> assertThat(
+                                chief.expect(200, "GET", "edges", "").findValuesAsText("state"))
+                        .containsExactly("ready", "ready"));
+                chief.expect(
                         200,
                         "PUT",
                         "entities/zone%2F1",
                         "{'type':'Feature','categories':['zone'],'geometry':{'type':'Polygon',"
                                 + "'coordinates':[[[0,0],[0.01,0],[0.01,0.01],[0,0.01],[0,0]]]}}");
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
     }
 
-    @AfterEach
-    void stop() {
-        started.close();
+    @RegisterExtension
+    static final SharedStack<TwoServedEdges> STACK = SharedStack.of(TwoServedEdges::new);
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private TwoServedEdges cluster;
+    private int first;
+    private int second;
+    private int firstHttp;
+    private int secondHttp;
+    private int console;
+
+    @BeforeEach
+    void readPorts() {
+        cluster = STACK.get();
+        first = cluster.first.stack().mqttPort();
+        second = cluster.second.port();
+        firstHttp = cluster.first.httpPort();
+        secondHttp = cluster.secondHttp;
+        console = cluster.console.getPort();
     }
 
     @Test
@@ -196,6 +189,7 @@ class AdministrationIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldGuessRulesForTheDevicesOfAllEdges() throws Exception {
         String fix = "{\"lat\":49.4,\"lon\":8.6}";
         MqttTestClient van = client(first, "van7", "ann").connect();
@@ -250,6 +244,8 @@ class AdministrationIT {
 
     @Test
     void shouldServeTheSchemaRegistryWithoutCredentials() throws Exception {
+        String topicPrefix = cluster.topics.prefix();
+
         assertThat(new Http(firstHttp).get("/registry/subjects").body())
                 .contains(topicPrefix + "publications-value", topicPrefix + "deliveries.b-value");
     }
@@ -272,7 +268,9 @@ class AdministrationIT {
 
         assertThat(status(console, "DELETE /api/clients/tram", "root")).isEqualTo(204);
         assertThat(again.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x98);
-        assertThat(client(first, "tram", "ann").resumeSession(600)).isFalse();
+        MqttTestClient last = client(first, "tram", "ann");
+        assertThat(last.resumeSession(600)).isFalse();
+        last.endSession();
     }
 
     @Test
@@ -403,8 +401,8 @@ class AdministrationIT {
     @Test
     void shouldExplainMembershipOnlyToThoseWhoMayReadTheWorld() throws Exception {
         String post = "{'type':'Feature','categories':['post'],'geometry':{'type':'Point','coordinates':[0.005,%s]}}";
-        as("map").expect(200, "PUT", "entities/near", post.formatted(0.0101));
-        as("map").expect(200, "PUT", "entities/far", post.formatted(0.01057));
+        put("near", post.formatted(0.0101));
+        put("far", post.formatted(0.01057));
         MqttTestClient surveying = client(first, "surveying", "ann").connect();
         surveying.subscribe(
                 "t",
@@ -456,6 +454,7 @@ class AdministrationIT {
 
         assertThat(verdict("ann", "{'client':'away','topic':'kept'}")).startsWith("queued: the client is offline");
         assertThat(verdict("ann", "{'client':'away','topic':'lost'}")).matches("not-delivered: .* with QoS 0");
+        as("root").expect(204, "DELETE", "clients/away", "");
     }
 
     @Test
@@ -480,12 +479,7 @@ class AdministrationIT {
 
     @Test
     void shouldExplainByThePointOfAnEntityOnlyToThoseWhoMayReadTheWorld() throws Exception {
-        as("map")
-                .expect(
-                        200,
-                        "PUT",
-                        "entities/lamp",
-                        "{'type':'Feature','categories':['lamp'],'geometry':{'type':'Point','coordinates':[3,4]}}");
+        put("lamp", "{'type':'Feature','categories':['lamp'],'geometry':{'type':'Point','coordinates':[3,4]}}");
         client(first, "at-lamp", "eve")
                 .connect()
                 .subscribe("cars/#", AT_LEAST_ONCE, "neighborhood", AREA, "geofence", "CIRCLE (3 4, 10)");
@@ -498,6 +492,7 @@ class AdministrationIT {
     }
 
     @Test
+    @OwnStack("uses up the failed logins of its address")
     void shouldServeWhoIsLoggedInWhileOthersAtTheAddressFailToLogIn() throws Exception {
         String cookie = as("root")
                 .send("POST", "session", "{'user':'root','password':'secret'}")
@@ -505,7 +500,7 @@ class AdministrationIT {
                 .firstValue("Set-Cookie")
                 .orElseThrow()
                 .split(";", 2)[0];
-        ApiClient browser = new ApiClient(URI.create("http://127.0.0.1:" + console), "Cookie", cookie);
+        ApiClient browser = new ApiClient(cluster.console, "Cookie", cookie);
         ApiClient script = as("root");
         for (int i = 0; i < 5; i++) {
             failUntilLimited(console, "GET /api/edges");
@@ -564,12 +559,14 @@ class AdministrationIT {
         return as("ann").expect(status, "POST", "explain", question);
     }
 
-    private OpsEndpoint endpoint() throws IOException {
-        return started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
+    /** Adds an entity to the world model until the end of the test. */
+    private void put(String id, String feature) throws Exception {
+        as("map").expect(200, "PUT", "entities/" + id, feature);
+        cluster.add(() -> as("map").expect(204, "DELETE", "entities/" + id, ""));
     }
 
     private MqttTestClient client(int port, String id, String user) {
-        return started.add(
+        return cluster.add(
                 MqttTestClient.builder(port, id).credentials(user, "secret").build());
     }
 
@@ -582,8 +579,7 @@ class AdministrationIT {
     }
 
     private ApiClient as(String user) throws IOException {
-        URI url = URI.create("http://127.0.0.1:" + console);
-        return new ApiClient(url, "Authorization", HttpAuthenticator.basic(user, "secret"));
+        return new ApiClient(cluster.console, "Authorization", HttpAuthenticator.basic(user, "secret"));
     }
 
     private int status(int port, String line, String user) throws Exception {

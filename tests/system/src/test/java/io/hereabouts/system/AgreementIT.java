@@ -72,7 +72,7 @@ class AgreementIT implements Agreement.Api {
         office.subscribe("$hereabouts/aggregates/#", AT_LEAST_ONCE);
         office.subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
         replay = cluster.add(MqttTestClient.connected(stack.mqttPort(), "replay"));
-        victim = cluster.add(cluster.jvm("tracker")
+        victim = cluster.add(cluster.jvm("tracker", Cluster.QUICK_FAILOVER)
                 .settings(Map.of("data", directory.resolve("victim")))
                 .start());
         api = new ApiClient(stack.startConsole(cluster.meters).url(), "Content-Type", "application/json");
@@ -98,7 +98,7 @@ class AgreementIT implements Agreement.Api {
 
             await("round " + round)
                     .atMost(TIMEOUT)
-                    .pollInterval(Duration.ofSeconds(1))
+                    .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(() -> {
                         agreement.check(start, end, now());
                         Town.DISTRICTS.forEach(this::checkMessageTo);

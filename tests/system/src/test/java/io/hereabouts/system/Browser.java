@@ -75,9 +75,7 @@ public final class Browser implements AutoCloseable {
                                         () -> new IllegalStateException("chromedriver is not on the PATH: install it")))
                         .build(),
                 options);
-        driver.executeCdpCommand(
-                "Emulation.setEmulatedMedia",
-                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", "light"))));
+        setColorScheme("light");
     }
 
     private static Optional<File> onPath(String... names) {
@@ -93,11 +91,32 @@ public final class Browser implements AutoCloseable {
         driver.get(console + "#map=" + ZOOM + "_0_0");
     }
 
+    /**
+     * Leaves the page, and discards what it has left in the browser: cookies, local storage, emulated settings and logged
+     * errors. The next test can then use this browser, which is much quicker than starting a new one.
+     */
+    void reset(URI console) {
+        driver.get("about:blank");
+        driver.resetInputState();
+        deleteCookies();
+        driver.executeCdpCommand(
+                "Storage.clearDataForOrigin",
+                Map.of(
+                        "origin",
+                        console.getScheme() + "://" + console.getAuthority(),
+                        "storageTypes",
+                        "local_storage"));
+        setTimeZone("");
+        setColorScheme("light");
+        driver.manage().logs().get(LogType.BROWSER);
+    }
+
     /** Evaluates a JavaScript expression in the page. If its value is a promise, waits for the result. */
     String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return " + expression));
     }
 
+    /** Makes the page use a time zone, or the zone of the system if {@code zone} is empty. */
     void setTimeZone(String zone) {
         driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
     }

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.console.Console;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.resolver.Resolver;
@@ -34,6 +35,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,12 @@ import java.util.function.UnaryOperator;
 class Cluster extends TestStack {
 
     static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
+
+    /** The hash is computed once, so that replacing the security file changes no user's password. */
+    private static final String PASSWORD_HASH = Passwords.cheapHash("secret");
+
+    /** A setting for a tracker that a test kills, so that its successor takes over after 4 s instead of 10 s. */
+    static final String QUICK_FAILOVER = "kafka.settings.consumer.session.timeout.ms=4000";
 
     final KafkaConnection kafka;
     final TopicCatalogue topics;
@@ -162,14 +170,30 @@ class Cluster extends TestStack {
      */
     record ServedStack(EmbeddedStack stack, int httpPort, MeterRegistry metrics) {}
 
+    /** Starts what {@link #startServedStack} starts, and a tracker and a console. Their starts overlap. */
+    final FullStack startFullStack(List<PhysicalEntity> world, String... settings) throws Exception {
+        StackSettings all = settings(settings);
+        ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
+        OpsEndpoint endpoint = add(OpsEndpoint.open(Settings.opsAddress(all), health));
+        MeterRegistry both = new CompositeMeterRegistry(Clock.SYSTEM, List.of(endpoint.metrics(), meters));
+        EmbeddedStack stack = add(EmbeddedStack.launchWithTracker(all, both, world, health, line -> {}));
+        stack.serve(endpoint);
+        Console console = stack.startConsole(both);
+        stack.awaitTracker();
+        return new FullStack(stack.mqttPort(), console);
+    }
+
+    /** The result of {@link #startFullStack}. */
+    record FullStack(int mqttPort, Console console) {}
+
     /**
-     * Writes a security file, and returns the setting that names it.
+     * Writes the security file, or replaces it atomically, and returns the setting that names it.
      *
      * @param yaml the file's content, in which {@code %1$s} stands for the hash of the password {@code secret}
      */
     final String secure(String yaml) throws IOException {
-        return "security.file="
-                + Files.writeString(directory.resolve("security.yaml"), yaml.formatted(Passwords.cheapHash("secret")));
+        Path next = Files.writeString(directory.resolve("next-security.yaml"), yaml.formatted(PASSWORD_HASH));
+        return "security.file=" + Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Stores a document of rules, and returns when all running edges and trackers use it. */

@@ -5,23 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.CommandResult;
-import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.console.Console;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.EdgeKeystore;
-import io.hereabouts.testkit.process.ParentProcess;
 import io.hereabouts.testkit.process.Ports;
 import java.net.URI;
 import java.nio.file.Files;
@@ -29,10 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,13 +66,26 @@ class ConsoleAccessIT {
     Path directory;
 
     @AutoClose
-    private final Started started = new Started();
+    private static Browser browser;
+
+    @AutoClose
+    private Cluster cluster;
 
     private final int proxyPort = Ports.free();
     private String scheme;
     private URI url;
     private MqttTestClient van;
-    private Browser browser;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = new Browser(
+                "--host-resolver-rules=MAP *.test 127.0.0.1", "--ignore-certificate-errors", "--no-proxy-server");
+    }
+
+    @AfterEach
+    void resetBrowser() {
+        browser.reset(url);
+    }
 
     @Test
     void shouldOfferOnlyWhatWorksForALogin() throws Exception {
@@ -214,48 +219,30 @@ class ConsoleAccessIT {
         browser.sees("#inspector", MARKUP);
     }
 
-    /** Starts Hereabouts with a road, a zone and a van, the proxy, and the browser. */
+    /**
+     * Starts Hereabouts with a road, a zone and a van, and the proxy. The tests cannot share a stack, because the
+     * console's URL is a setting.
+     */
     private void start(String scheme, String host, String path, boolean removesPath) throws Exception {
         this.scheme = scheme;
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
-        Path rules =
-                Files.writeString(directory.resolve("rules.yaml"), "history: {fleet: {topic: 'fleet/#', keep: 1d}}");
-        TestKafka kafka = started.add(TestKafka.shared());
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                ParentProcess.parseSettings(List.of(
-                        "data=" + directory,
-                        "kafka.bootstrap-servers=" + kafka.bootstrapServers(),
-                        "topics.prefix=" + kafka.prefix(),
-                        "topics.partitions=2",
-                        "security.file=" + security,
-                        "rules.file=" + rules,
-                        "mqtt.port=0",
-                        "http.port=0",
-                        "console.port=0",
-                        "console.url=" + origin(host) + path,
-                        "console.allowed-origins=" + origin(SAME_SITE) + "," + origin(OTHER_SITE))),
-                Map.of());
+        url = URI.create(origin(host) + path);
+        cluster = new Cluster(directory, 1);
+        cluster.applyRules("history: {fleet: {topic: 'fleet/#', keep: 1d}}");
         List<PhysicalEntity> world = List.of(
                 entity("zone/1", "zone", "POLYGON ((0.003 0.003, 0.004 0.003, 0.004 0.004, 0.003 0.003))"),
                 entity("road/1", "road/major", "LINESTRING (-0.025 -0.001, 0.025 -0.001)"));
-        ProcessHealth health = EmbeddedStack.health();
-        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
-        EmbeddedStack stack =
-                started.add(EmbeddedStack.launch(settings, endpoint.metrics(), world, health, line -> {}));
-        stack.serve(endpoint);
-        Console console = stack.startConsole(endpoint.metrics());
-        stack.startTracker(endpoint.metrics());
-        url = console.url();
-        van = started.add(MqttTestClient.builder(stack.mqttPort(), "van")
+        Cluster.FullStack stack = cluster.startFullStack(
+                world,
+                cluster.secure(SECURITY),
+                "console.url=" + url,
+                "console.allowed-origins=" + origin(SAME_SITE) + "," + origin(OTHER_SITE));
+        assertThat(stack.console().url()).isEqualTo(url);
+        van = cluster.add(MqttTestClient.builder(stack.mqttPort(), "van")
                 .credentials("admin", "secret")
                 .build()
                 .connect());
         move("0.001");
-        startProxy(path, console.port() + (removesPath ? "/" : ""));
-        browser = started.add(new Browser(
-                "--host-resolver-rules=MAP *.test 127.0.0.1", "--ignore-certificate-errors", "--no-proxy-server"));
+        startProxy(path, stack.console().port() + (removesPath ? "/" : ""));
     }
 
     private void startProxy(String path, String portAndPath) throws Exception {
@@ -269,7 +256,7 @@ class ConsoleAccessIT {
             listen += " ssl; ssl_certificate " + tls.certificate() + "; ssl_certificate_key " + tls.key();
         }
         String otherPages = "location / { default_type text/html; return 200 '<p>Our vans'; }";
-        started.add(new Nginx(directory, proxyPort, listen + ";" + location + otherPages));
+        cluster.add(new Nginx(directory, proxyPort, listen + ";" + location + otherPages));
     }
 
     private String origin(String host) {

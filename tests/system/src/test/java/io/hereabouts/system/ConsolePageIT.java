@@ -13,18 +13,14 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.HttpAuthenticator;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
-import io.hereabouts.testkit.process.ParentProcess;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -38,16 +34,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -70,80 +68,116 @@ class ConsolePageIT {
     private static final String HIGHEST = "#f2c822";
     private static final String FORM = "dialog.sheet";
 
-    @AutoClose
-    private final Started started = new Started();
+    private static final String SECURITY =
+            """
+            users:
+              admin: {password: '%1$s', roles: [admin]}
+              guest: {password: '%1$s', roles: [guest]}
+            roles:
+              admin:
+                permissions: [read-world, write-world, read-state, read-history, administer]
+                publish: [{topics: '#', about: anything}]
+                subscribe: [{topics: '#', geofences: true}]
+              guest:
+                subscribe: [{topics: 'public/#'}]
+            """;
 
-    private Browser browser;
-    private TileServer tiles;
-    private TestKafka kafka;
-    private MeterRegistry metrics;
+    /** A stack with a tracker and a console, and a server of another origin that the console allows. */
+    private static final class ConsoleStack extends Cluster {
+
+        final String otherOrigin;
+        final URI url;
+        final int mqttPort;
+        final ApiClient api;
+
+        ConsoleStack(Path directory) throws Exception {
+            super(directory, 2);
+            try {
+                OpsEndpoint otherServer = add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
+                otherOrigin = "http://127.0.0.1:" + otherServer.port();
+                List<PhysicalEntity> world = List.of(
+                        entity(
+                                "zone/1",
+                                "zone",
+                                "POLYGON ((-0.01 -0.01, 0.01 -0.01, 0.01 0.01, -0.01 0.01, -0.01 -0.01))"),
+                        entity("road/1", "road/major", "LINESTRING (-0.025 -0.005, 0.025 -0.005)"),
+                        entity("sensor/near", "sensor", "POINT (0.015 -0.0043)"),
+                        entity("sensor/far", "sensor", "POINT (0.015 0.005)"),
+                        entity(MARKUP, "sign", "POINT (0.015 0.015)"));
+                FullStack stack = startFullStack(world, secure(SECURITY), "console.allowed-origins=" + otherOrigin);
+                url = stack.console().url();
+                mqttPort = stack.mqttPort();
+                api = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        /** Deletes the latest state of all entities, because the page shows every entity that has one. */
+        void forgetEntities() throws Exception {
+            api.expect(200, "POST", "state/forget", "{'prefix': ''}");
+            await().pollDelay(Duration.ZERO).atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                            api.expect(200, "GET", "state", "").path("features"))
+                    .isEmpty());
+        }
+
+        /** Allows connections and sessions, because the console stays connected for a minute after it has published. */
+        @Override
+        protected List<String> leftovers() {
+            return super.leftovers().stream()
+                    .filter(leftover -> leftover.startsWith("hereabouts.edge.retained"))
+                    .toList();
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<ConsoleStack> STACK = SharedStack.of(ConsoleStack::new);
+
+    @AutoClose
+    private static TileServer tiles;
+
+    @AutoClose
+    private static Browser browser;
+
+    private ConsoleStack stack;
+    private ApiClient api;
     private URI url;
-    private String otherOrigin;
     private int port;
     private String loggedIn = "";
 
+    @BeforeAll
+    static void startBrowser(@TempDir Path directory) throws Exception {
+        tiles = new TileServer(directory);
+        browser = new Browser(tiles.chromiumArguments());
+    }
+
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
-                users:
-                  admin: {password: '%1$s', roles: [admin]}
-                  guest: {password: '%1$s', roles: [guest]}
-                roles:
-                  admin:
-                    permissions: [read-world, write-world, read-state, read-history, administer]
-                    publish: [{topics: '#', about: anything}]
-                    subscribe: [{topics: '#', geofences: true}]
-                  guest:
-                    subscribe: [{topics: 'public/#'}]
-                """
-                        .formatted(Passwords.cheapHash("secret")));
-        OpsEndpoint otherServer = started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
-        otherOrigin = "http://127.0.0.1:" + otherServer.port();
-        kafka = started.add(TestKafka.shared());
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                ParentProcess.parseSettings(List.of(
-                        "data=" + directory,
-                        "kafka.bootstrap-servers=" + kafka.bootstrapServers(),
-                        "topics.prefix=" + kafka.prefix(),
-                        "topics.partitions=2",
-                        "security.file=" + security,
-                        "mqtt.port=0",
-                        "http.port=0",
-                        "console.allowed-origins=" + otherOrigin,
-                        "console.port=0")),
-                Map.of());
-        List<PhysicalEntity> world = List.of(
-                entity("zone/1", "zone", "POLYGON ((-0.01 -0.01, 0.01 -0.01, 0.01 0.01, -0.01 0.01, -0.01 -0.01))"),
-                entity("road/1", "road/major", "LINESTRING (-0.025 -0.005, 0.025 -0.005)"),
-                entity("sensor/near", "sensor", "POINT (0.015 -0.0043)"),
-                entity("sensor/far", "sensor", "POINT (0.015 0.005)"),
-                entity(MARKUP, "sign", "POINT (0.015 0.015)"));
-        ProcessHealth health = EmbeddedStack.health();
-        OpsEndpoint endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
-        EmbeddedStack stack =
-                started.add(EmbeddedStack.launch(settings, endpoint.metrics(), world, health, line -> {}));
-        stack.serve(endpoint);
-        url = stack.startConsole(endpoint.metrics()).url();
-        stack.startTracker(endpoint.metrics());
-        metrics = endpoint.metrics();
-        port = stack.mqttPort();
-        tiles = started.add(new TileServer(directory));
-        browser = started.add(new Browser(tiles.chromiumArguments()));
+    void useStack() {
+        stack = STACK.get();
+        api = stack.api;
+        url = stack.url;
+        port = stack.mqttPort;
+        tiles.clearRequests();
     }
 
     @AfterEach
-    void checkBrowser() {
-        assertThat(browser.errors()).isEmpty();
-        assertThat(browser.requests()).allMatch(request -> request.startsWith(url.toString()));
+    void checkAndReset(TestInfo test) throws Exception {
+        try {
+            assertThat(browser.errors()).isEmpty();
+            assertThat(browser.requests()).allMatch(request -> request.startsWith(url.toString()));
+        } finally {
+            browser.reset(url);
+        }
+        if (!test.getTestMethod().orElseThrow().isAnnotationPresent(OwnStack.class)) {
+            stack.forgetEntities();
+        }
     }
 
     @Test
     void shouldLetAPageOfAnAllowedOriginReadOnlyWithItsOwnCredentials() {
         openAs("admin", "Operations");
-        browser.follow(otherOrigin + "/health/live");
+        browser.follow(stack.otherOrigin + "/health/live");
         String admin = "headers: {Authorization: 'Basic ' + btoa('admin:secret'), 'Content-Type': 'application/json'}";
 
         assertThat(fetch("api/entities/zone/1", admin)).startsWith("200 \"");
@@ -236,6 +270,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the world model")
     void shouldImportAShapefileAndKmlAndStillOfferStreets(@TempDir Path directory) throws Exception {
         Path source = Files.writeString(
                 directory.resolve("source.csv"), "WKT,name\n\"POINT (0.02 0.02)\",Town Hall " + MARKUP + "\n");
@@ -273,9 +308,9 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules and the world model")
     void shouldListEntitiesByTheirNamesAndShowTimesAsTimes() throws Exception {
         String van = "Van " + MARKUP;
-        ApiClient api = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['yard']}]}}");
         api.expect(200, "PUT", "rules/history/all", "{'topic': 'fleet/#'}");
         String entity = "{'type': 'Feature', 'categories': ['%s'], 'properties': {'name': '%s'}, 'geometry': %s}";
@@ -283,7 +318,7 @@ class ConsolePageIT {
                 "{'type': 'Polygon', 'coordinates': [[[0.01, 0.01], [0.03, 0.01], [0.02, 0.03], [0.01, 0.01]]]}";
         api.expect(200, "PUT", "entities/yard%2F1", entity.formatted("yard", "Yard " + MARKUP, triangle));
         api.expect(200, "PUT", "entities/van%2F1", entity.formatted("van", van, null));
-        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                 .anyMatch(gauge -> gauge.value() > 0));
         browser.setTimeZone("Europe/Oslo");
         openAs("admin", "Live");
@@ -495,8 +530,8 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldSaveAnAlarmOutsideGeofencesAndOneThatClearsWithoutAValue() throws Exception {
-        ApiClient api = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
         api.expect(
                 200,
                 "PATCH",
@@ -519,10 +554,10 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldCountListAndMarkAnAlarmUntilItIsCleared() throws Exception {
         String rules = "{'alarms': {'too-warm': {'raise': 'payload.temp > 8'}}}";
-        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
-                .expect(200, "PATCH", "rules", rules);
+        api.expect(200, "PATCH", "rules", rules);
         fix("van/2", "POINT (-0.02 0.02)", "2026-05-04T12:00:00Z", "{\"temp\": 4}");
         openAs("admin", "Now");
         // The van repeats its reading, because the tracker may not use the new rule yet.
@@ -544,6 +579,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules and the world model")
     void shouldColorImportedDistrictsByTheFreeSpacesOfTheirGarages(@TempDir Path directory) throws Exception {
         openAs("admin", "World");
         importFile(
@@ -646,6 +682,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules and the world model")
     void shouldColorACrowdAndKeepItsAlarmsAndTheLabelsOfPlacesInSight(@TempDir Path directory) throws IOException {
         openAs("admin", "World");
         importFile(
@@ -721,10 +758,10 @@ class ConsolePageIT {
             browser.sees("#inspector", "No vehicle or sensor is inside");
             browser.sees("#inspector .history[aria-busy=false]");
             browser.press("#inspector", "Send a message");
-            browser.type(".sender [name=topic]", "warnings");
+            browser.type(".sender [name=topic]", stack.name("warnings"));
             browser.type(".sender [name=payload]", "flood", Keys.ENTER);
             browser.sees(".sender", "Published");
-            publish("warnings", "everybody");
+            publish(stack.name("warnings"), "everybody");
 
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(inside.payloads()).containsExactlyInAnyOrder("flood", "everybody");
@@ -735,13 +772,24 @@ class ConsolePageIT {
 
     @Test
     void shouldKeepListAndClearTheStandingMessagesOfAPlace() {
-        mosquittoPub("-r", "-t", "warnings", "-m", "elsewhere", "-D", "publish", "user-property", "entity", "road/1");
-        mosquittoPub("-r", "-t", "notes", "-m", "market", "-D", "publish", "user-property", "entity", "zone/1");
+        mosquittoPub(
+                "-r",
+                "-t",
+                stack.name("warnings"),
+                "-m",
+                "elsewhere",
+                "-D",
+                "publish",
+                "user-property",
+                "entity",
+                "road/1");
+        mosquittoPub(
+                "-r", "-t", stack.name("notes"), "-m", "market", "-D", "publish", "user-property", "entity", "zone/1");
         openAs("admin", "Now");
         browser.click(0, 0.005);
         browser.sees("#inspector .history[aria-busy=false]");
         browser.press("#inspector", "Send a message");
-        browser.type(".sender [name=topic]", "warnings");
+        browser.type(".sender [name=topic]", stack.name("warnings"));
         browser.press(".sender select", "1 hour");
         browser.type(".sender [name=payload]", "ice", Keys.ENTER);
         browser.sees(".standing", "market", "ice", "warnings, until");
@@ -765,12 +813,12 @@ class ConsolePageIT {
     }
 
     private MqttTestClient subscriberAt(String id, String location) {
-        MqttTestClient client = MqttTestClient.builder(port, id)
+        MqttTestClient client = MqttTestClient.builder(port, stack.name(id))
                 .credentials("admin", "secret")
                 .build()
                 .connect();
         client.publish("positions", MqttQos.AT_LEAST_ONCE, "", "location", location);
-        client.subscribe("warnings", MqttQos.AT_LEAST_ONCE);
+        client.subscribe(stack.name("warnings"), MqttQos.AT_LEAST_ONCE);
         return client;
     }
 
@@ -778,14 +826,24 @@ class ConsolePageIT {
     @Tag("slow")
     void shouldListARetainedMessageWithItsOwnTime() {
         mosquittoPub(
-                "-r", "-t", "old/1", "-m", "5", "-D", "publish", "user-property", "event-time", "2020-05-04T12:00:00Z");
+                "-r",
+                "-t",
+                stack.name("old/1"),
+                "-m",
+                "5",
+                "-D",
+                "publish",
+                "user-property",
+                "event-time",
+                "2020-05-04T12:00:00Z");
         openAs("admin", "Live");
-        browser.type("#topic", "old/#", Keys.ENTER);
+        browser.type("#topic", stack.name("old/#"), Keys.ENTER);
         browser.sees("#messages", "old/1", "retained", "May 2020");
     }
 
     @Test
     @Tag("slow")
+    @OwnStack("changes the world model")
     void shouldLetANeighborhoodFollowWhatIsDrawnReshapedAndDeleted() {
         openAs("admin", "World");
         browser.press("#draw", "Polygon");
@@ -803,7 +861,7 @@ class ConsolePageIT {
         assertThat(browser.errors()).singleElement().asString().contains("412");
         browser.type("#entity [name=name]", "Grüner Hof", Keys.ENTER);
         browser.sees("#inspector", "Grüner Hof", "zone/gruner-hof");
-        MqttTestClient client = started.add(MqttTestClient.builder(port, "yard")
+        MqttTestClient client = stack.add(MqttTestClient.builder(port, "yard")
                 .credentials("admin", "secret")
                 .build()
                 .connect());
@@ -869,7 +927,7 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldFindAClientAndDisconnectIt() {
-        MqttTestClient client = started.add(MqttTestClient.builder(port, MARKUP)
+        MqttTestClient client = stack.add(MqttTestClient.builder(port, MARKUP)
                 .credentials("guest", "secret")
                 .build()
                 .connect());
@@ -892,13 +950,13 @@ class ConsolePageIT {
 
     @Test
     @Tag("slow")
+    @OwnStack("changes the rules")
     void shouldKeepWhatWasTypedIfSomebodyElseHasChangedTheRules() throws Exception {
-        ApiClient other = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
-        other.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 60}");
+        api.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 60}");
         openAs("admin", "Rules");
         browser.press("#rules-list", "Edit");
         browser.type("dialog.sheet [name=after]", "120");
-        other.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 180}");
+        api.expect(200, "PUT", "rules/silence/meters", "{'topic': 'meters/#', 'after': 180}");
         browser.press("dialog.sheet", "Save");
         browser.sees("dialog.sheet .error", "Somebody has changed this rule", "for 3");
         browser.press("dialog.sheet", "save your version");
@@ -910,7 +968,7 @@ class ConsolePageIT {
         browser.sees("dialog.sheet .error", "Line 2", "silence.mine.after");
         browser.sees("dialog.sheet mark", "2");
         browser.type("dialog.sheet textarea", "silence:\n  mine: {topic: 'mine/#', after: 9}");
-        other.expect(200, "DELETE", "rules/silence/meters", "");
+        api.expect(200, "DELETE", "rules/silence/meters", "");
         browser.press("dialog.sheet", "Save");
         browser.sees("dialog.sheet .error", "Somebody has saved version 4");
         browser.press("dialog.sheet", "replace it by your text");
@@ -924,11 +982,11 @@ class ConsolePageIT {
         browser.press("dialog.question", "Delete");
         browser.sees("#rules-list", "No rules yet");
 
-        other.expect(200, "PUT", "rules/webhooks/chat", "{'events':'#','url-file':'a','body':{'id':9007199254740993}}");
+        api.expect(200, "PUT", "rules/webhooks/chat", "{'events':'#','url-file':'a','body':{'id':9007199254740993}}");
         browser.press("#rules-list", "Edit");
         browser.type("dialog.sheet [name=events]", "+/raised", Keys.ENTER);
         browser.sees("#rules-list", "+/raised");
-        assertThat(other.send("GET", "rules", "").body()).asString(UTF_8).contains("{id: 9007199254740993}");
+        assertThat(api.send("GET", "rules", "").body()).asString(UTF_8).contains("{id: 9007199254740993}");
         assertThat(browser.errors()).hasSize(2).allMatch(error -> error.contains("api/rules"));
     }
 
@@ -943,10 +1001,10 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldOfferToRecordAReplayedDayAndThenShowItsTrackAndVisits(@TempDir Path directory) throws Exception {
-        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
-                .expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
-        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+        api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
+        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                 .anyMatch(gauge -> gauge.value() > 0));
         replayADay(directory);
 
@@ -998,10 +1056,10 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldShowAReplayedDayAtTheTimeOfTheSlider(@TempDir Path directory) throws Exception {
-        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
-                .expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
-        await().atMost(TIMEOUT).until(() -> metrics.find("hereabouts.tracker.geofences").gauges().stream()
+        api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
+        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                 .anyMatch(gauge -> gauge.value() > 0));
         replayADay(directory);
         openAs("admin", "Now");
@@ -1037,9 +1095,9 @@ class ConsolePageIT {
     }
 
     @Test
+    @OwnStack("changes the rules")
     void shouldNeverMixThePresentAndThePastWhileAnswersAreLateOrFail() throws Exception {
-        new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"))
-                .expect(200, "PUT", "rules/history/all", "{}");
+        api.expect(200, "PUT", "rules/history/all", "{}");
         Instant start = Instant.now().minusSeconds(120).truncatedTo(ChronoUnit.SECONDS);
         String van = "van/" + MARKUP;
         fix(van, "POINT (0.005 0.02)", start.toString(), "{\"speed\": 10}");
@@ -1135,8 +1193,8 @@ class ConsolePageIT {
                         "replay",
                         day.toString(),
                         "--mapping=" + mapping,
-                        "--kafka=" + kafka.bootstrapServers(),
-                        "--set=topics.prefix=" + kafka.prefix());
+                        "--kafka=" + stack.kafka.bootstrapServers(),
+                        "--set=topics.prefix=" + stack.topics.prefix());
         assertThat(exitCode).isZero();
     }
 

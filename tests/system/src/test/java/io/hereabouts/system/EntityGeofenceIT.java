@@ -16,7 +16,6 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Polygons;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.descriptor.AreaCodec;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -25,6 +24,8 @@ import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.world.ChangeSet;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,11 +38,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,35 +52,34 @@ import org.locationtech.jts.geom.util.GeometryFixer;
 class EntityGeofenceIT {
 
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
-    private static final String TOPIC = "notices";
     private static final String PARIS = "POINT (2.36 48.88)";
     private static final String FRANKFURT = "POINT (8.66 50.11)";
     private static final Geometry AROUND_PARIS = GeometryCodec.readWkt("POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))");
     private static final Geometry AROUND_FRANKFURT = GeometryCodec.readWkt("POLYGON ((8 50, 9 50, 9 51, 8 51, 8 50))");
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
 
-    private final Started clients = new Started();
     private TwoEdges stack;
     private MqttTestClient publisher;
+    private String topic;
+    private String depot;
 
     @BeforeEach
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
-        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
-        put("depot", AROUND_PARIS);
-    }
-
-    @AfterEach
-    void stopStack() {
-        clients.close();
-        stack.close();
+    void putDepot() throws Exception {
+        stack = STACK.get();
+        topic = stack.name("notices");
+        depot = stack.name("depot");
+        publisher = stack.client(stack.west.port(), "publisher");
+        put(depot, AROUND_PARIS);
     }
 
     private void put(String id, Geometry geometry) throws Exception {
-        stack.world.apply(ChangeSet.upsert(
-                List.of(new PhysicalEntity(EntityId.of(id), geometry, new TreeSet<>(Set.of(Category.of("site")))))));
+        stack.put(new PhysicalEntity(EntityId.of(id), geometry, new TreeSet<>(Set.of(Category.of("site")))));
+    }
+
+    private static String areaOf(String id) {
+        return "ENTITY (" + id + ")";
     }
 
     /** Subscribes with MQTT 3.1.1 at a location, and returns the growing list of payloads. */
@@ -90,7 +89,7 @@ class EntityGeofenceIT {
                 .serverPort(stack.east.port())
                 .buildBlocking();
         van.connect();
-        clients.add((AutoCloseable) van::disconnect);
+        stack.add((AutoCloseable) van::disconnect);
         van.publishWith()
                 .topic("hereabouts/location")
                 .qos(QOS_1)
@@ -99,7 +98,7 @@ class EntityGeofenceIT {
         List<String> payloads = new CopyOnWriteArrayList<>();
         van.toAsync()
                 .subscribeWith()
-                .topicFilter(TOPIC)
+                .topicFilter(topic)
                 .qos(QOS_1)
                 .callback(message -> payloads.add(new String(message.getPayloadAsBytes(), UTF_8)))
                 .send()
@@ -107,8 +106,8 @@ class EntityGeofenceIT {
         return payloads;
     }
 
-    private static Ack publish(MqttTestClient client, String payload, String geofence) {
-        return client.publishAsync(MqttPackets.message(TOPIC, QOS_1, payload, "geofence", geofence))
+    private Ack publish(MqttTestClient client, String payload, String geofence) {
+        return client.publishAsync(MqttPackets.message(topic, QOS_1, payload, "geofence", geofence))
                 .join();
     }
 
@@ -128,8 +127,8 @@ class EntityGeofenceIT {
 
         for (int i = 0; i < 20; i++) {
             String plain = i == 19 ? "end" : "plain " + i;
-            acks.add(publisher.publishAsync(MqttPackets.message(TOPIC, qos, "" + i, "geofence", "ENTITY (depot)")));
-            acks.add(publisher.publishAsync(MqttPackets.message(TOPIC, qos, plain)));
+            acks.add(publisher.publishAsync(MqttPackets.message(topic, qos, "" + i, "geofence", areaOf(depot))));
+            acks.add(publisher.publishAsync(MqttPackets.message(topic, qos, plain)));
             all.addAll(List.of("" + i, plain));
             unfenced.add(plain);
         }
@@ -143,7 +142,7 @@ class EntityGeofenceIT {
     void shouldPublishTheLastMessageOfAClientThatLeavesAtOnce() {
         List<String> inside = subscribeAt(PARIS);
 
-        publisher.publish(TOPIC, MqttQos.AT_MOST_ONCE, "end", "geofence", "ENTITY (depot)");
+        publisher.publish(topic, MqttQos.AT_MOST_ONCE, "end", "geofence", areaOf(depot));
         publisher.disconnect();
 
         assertReceived(inside, List.of("end"));
@@ -152,6 +151,7 @@ class EntityGeofenceIT {
     /** Each lookup fails after a second, and the queue of the first connection has two seconds. */
     @ParameterizedTest
     @CsvSource({"1, false, old end", "1, true, old end", "10, false, end", "10, true, end"})
+    @OwnStack("stops the resolver")
     void shouldNotLetTheNextConnectionOvertakeMessagesThatWaitForAResolver(
             int lookups, boolean movesToAnotherEdge, String expected) throws Exception {
         List<String> inside = subscribeAt(PARIS);
@@ -160,39 +160,40 @@ class EntityGeofenceIT {
 
         try (RawMqtt first = RawMqtt.withSession(north.port(), "office")) {
             for (int i = 0; i < lookups; i++) {
-                first.send(0x30, message(RawMqtt.userProperties(1, "geofence", "ENTITY (depot)"), "unresolved"));
+                first.send(0x30, message(RawMqtt.userProperties(1, "geofence", areaOf(depot)), "unresolved"));
             }
             first.send(0x30, message(new byte[0], "old"));
             first.send(0xE0, new byte[0]);
         }
         Edge next = movesToAnotherEdge ? stack.west : north;
-        clients.add(MqttTestClient.connected(next.port(), "office")).publish(TOPIC, MqttQos.AT_MOST_ONCE, "end");
+        stack.add(MqttTestClient.connected(next.port(), "office")).publish(topic, MqttQos.AT_MOST_ONCE, "end");
 
         assertReceived(inside, List.of(expected.split(" ", -1)));
     }
 
     /** Returns a PUBLISH of QoS 0 without its fixed header. */
-    private static byte[] message(byte[] properties, String payload) {
-        String header = "\0" + (char) TOPIC.length() + TOPIC + (char) properties.length;
+    private byte[] message(byte[] properties, String payload) {
+        String header = "\0" + (char) topic.length() + topic + (char) properties.length;
         return (header + new String(properties, UTF_8) + payload).getBytes(UTF_8);
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldChargeTheAreaToTheRateLimit() throws Exception {
         put("county", GeometryCodec.readWkt(PARIS).buffer(1, 1_000));
         Path file = Files.writeString(
-                directory.resolve("security.yaml"),
+                stack.directory.resolve("security.yaml"),
                 """
                 anonymous: {roles: [office]}
                 roles: {office: {publish: [{topics: ["#"]}], permissions: [read-world], bytes-per-second: 80000}}
                 """);
         Edge north = stack.startEdge("north", config -> config.set("security.file", file));
-        MqttTestClient office = clients.add(MqttTestClient.connected(north.port(), "office"));
-        office.publish(TOPIC, QOS_1, "", "geofence", "ENTITY (county)");
+        MqttTestClient office = stack.add(MqttTestClient.connected(north.port(), "office"));
+        office.publish(topic, QOS_1, "", "geofence", "ENTITY (county)");
         long begin = System.nanoTime();
 
         for (int i = 0; i < 4; i++) {
-            office.publish(TOPIC, QOS_1, "", "geofence", "ENTITY (county)");
+            office.publish(topic, QOS_1, "", "geofence", "ENTITY (county)");
         }
 
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
@@ -202,40 +203,45 @@ class EntityGeofenceIT {
     void shouldFollowTheEntityButKeepTheAreaOfARetainedMessage() throws Exception {
         publisher
                 .blocking()
-                .publish(MqttPackets.message(TOPIC, QOS_1, "retained", "geofence", "ENTITY (depot)")
+                .publish(MqttPackets.message(topic, QOS_1, "retained", "geofence", areaOf(depot))
                         .extend()
                         .retain(true)
                         .build());
         List<String> frankfurt = subscribeAt(FRANKFURT);
 
-        put("depot", AROUND_FRANKFURT);
-        await().until(() -> !publish(publisher, "moved", "ENTITY (depot)").refused() && frankfurt.contains("moved"));
-        stack.world.apply(ChangeSet.delete(List.of(EntityId.of("depot"))));
-        await().until(() -> publish(publisher, "moved", "ENTITY (depot)").refused());
+        put(depot, AROUND_FRANKFURT);
+        await().until(() -> !publish(publisher, "moved", areaOf(depot)).refused() && frankfurt.contains("moved"));
+        stack.world.apply(ChangeSet.delete(List.of(EntityId.of(depot))));
+        await().until(() -> publish(publisher, "moved", areaOf(depot)).refused());
 
-        MqttTestClient paris = clients.add(MqttTestClient.connected(stack.east.port(), "paris"));
+        MqttTestClient paris = stack.client(stack.east.port(), "paris");
         paris.publish("hereabouts/location", QOS_1, PARIS);
-        paris.subscribe(TOPIC, QOS_1);
+        paris.subscribe(topic, QOS_1);
         await().until(() -> paris.payloads().contains("retained"));
         assertThat(MqttPackets.propertyValues(paris.received().remove(), "geofence"))
-                .containsExactly("ENTITY (depot)");
+                .containsExactly(areaOf(depot));
         assertThat(frankfurt).containsOnly("moved");
     }
 
     @Test
     void shouldSayWhyAnEntityCannotBeAddressed() throws Exception {
-        put("gate", GeometryCodec.readWkt(PARIS));
-        put("country", GeometryCodec.readWkt(PARIS).buffer(1, 2_000));
+        String gate = stack.name("gate");
+        String country = stack.name("country");
+        String none = stack.name("none");
+        put(gate, GeometryCodec.readWkt(PARIS));
+        put(country, GeometryCodec.readWkt(PARIS).buffer(1, 2_000));
 
-        assertThat(publish(publisher, "", "ENTITY (none)")).isEqualTo(new Ack(0x83, "geofence: unknown entity 'none'"));
-        assertThat(publish(publisher, "", "ENTITY (gate)").reason()).contains("'gate'", "not an area");
-        assertThat(publish(publisher, "", "ENTITY (country)"))
+        assertThat(publish(publisher, "", areaOf(none)))
+                .isEqualTo(new Ack(0x83, "geofence: unknown entity '" + none + "'"));
+        assertThat(publish(publisher, "", areaOf(gate)).reason()).contains("'" + gate + "'", "not an area");
+        assertThat(publish(publisher, "", areaOf(country)))
                 .isEqualTo(new Ack(
-                        0x83, "geofence: entity 'country' has 8001 positions, the limit for a message is 8000"));
-        assertThatThrownBy(() -> MqttTestClient.create(stack.west.port(), "c")
+                        0x83,
+                        "geofence: entity '" + country + "' has 8001 positions, the limit for a message is 8000"));
+        assertThatThrownBy(() -> MqttTestClient.create(stack.west.port(), stack.name("c"))
                         .blocking()
                         .connectWith()
-                        .willPublish(MqttPackets.message(TOPIC, QOS_1, "", "geofence", "ENTITY (depot)"))
+                        .willPublish(MqttPackets.message(topic, QOS_1, "", "geofence", areaOf(depot)))
                         .send())
                 .isInstanceOfSatisfying(Mqtt5ConnAckException.class, e -> assertThat(e.getMqttMessage()
                                 .getReasonString()
@@ -243,15 +249,16 @@ class EntityGeofenceIT {
                                 .toString())
                         .startsWith("will: geofence: ENTITY is not supported in wills"));
 
-        put("none", AROUND_PARIS);
-        await().until(() -> !publish(publisher, "", "ENTITY (none)").refused());
+        put(none, AROUND_PARIS);
+        await().until(() -> !publish(publisher, "", areaOf(none)).refused());
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldRevealNothingWithoutReadWorld() throws Exception {
         put("gate", GeometryCodec.readWkt(PARIS));
         Path file = Files.writeString(
-                directory.resolve("security.yaml"),
+                stack.directory.resolve("security.yaml"),
                 """
                 users:
                   device: {password: "%1$s", roles: [sender]}
@@ -261,14 +268,13 @@ class EntityGeofenceIT {
                   surveyor: {permissions: [read-world]}
                 """
                         .formatted(Passwords.cheapHash("secret")));
-        Edge north = clients.add(stack.startEdge("north", config -> config.set("security.file", file)));
+        Edge north = stack.startEdge("north", config -> config.set("security.file", file));
         MqttTestClient device = login(north, "device");
 
-        assertThat(publish(login(north, "office"), "", "ENTITY (depot)").refused())
-                .isFalse();
+        assertThat(publish(login(north, "office"), "", areaOf(depot)).refused()).isFalse();
 
-        assertThat(List.of("depot", "gate", "none"))
-                .map(id -> publish(device, "", "ENTITY (" + id + ")"))
+        assertThat(List.of(depot, "gate", "none"))
+                .map(id -> publish(device, "", areaOf(id)))
                 .containsOnly(new Ack(0x87, "geofence: ENTITY needs read-world"));
         assertThat(publish(device, "", AreaCodec.writeText(new Polygons(AROUND_PARIS)))
                         .code())
@@ -277,7 +283,7 @@ class EntityGeofenceIT {
     }
 
     private MqttTestClient login(Edge edge, String user) {
-        return clients.add(MqttTestClient.builder(edge.port(), user)
+        return stack.add(MqttTestClient.builder(edge.port(), user)
                 .credentials(user, "secret")
                 .build()
                 .connect());
@@ -301,8 +307,8 @@ class EntityGeofenceIT {
         List<String> tempelhofField = subscribeAt("POINT (13.4030 52.4730)");
         List<String> potsdam = subscribeAt("POINT (13.0600 52.3950)");
 
-        ids.forEach(id -> publisher.publish(TOPIC, QOS_1, id, "geofence", "ENTITY (" + id + ")"));
-        publisher.publish(TOPIC, QOS_1, "end");
+        ids.forEach(id -> publisher.publish(topic, QOS_1, id, "geofence", areaOf(id)));
+        publisher.publish(topic, QOS_1, "end");
 
         assertReceived(neukoellnTownHall, List.of("district/08", "end"));
         assertReceived(tempelhofField, List.of("district/07", "end"));

@@ -21,6 +21,8 @@ import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,11 +37,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,32 +54,32 @@ class EventsIT {
 
     private static final String MAPPING =
             """
-            {"entity": "bus/7", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
+            {"entity": "%s", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
              "location": {"lon": "/lon", "lat": "/lat"}, "fields": {"at": "/at"}}""";
 
+    @RegisterExtension
+    static final SharedStack<FieldStack> STACK = SharedStack.of(FieldStack::new);
+
     private FieldStack stack;
-    private Path directory;
+    private String topic;
+    private String entity;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        this.directory = directory;
-        stack = new FieldStack(directory);
-    }
-
-    @AfterEach
-    void stop() {
-        stack.close();
+    void getStack() {
+        stack = STACK.get();
+        topic = stack.name("fixes");
+        entity = stack.name("bus/7");
     }
 
     @Test
     void shouldSendOneWholeCopyForAllEvents() throws Exception {
-        MqttTestClient bus = stack.client(stack.kafka.west.port(), "bus");
-        bus.blocking().publish(fix("copy", 1).extend().retain(true).build());
-        MqttTestClient office = stack.client(stack.kafka.east.port(), "office");
-        subscribe(office, "copy", 1);
-        subscribe(office, "copy", 2);
+        MqttTestClient bus = stack.client(stack.west.port(), "bus");
+        bus.blocking().publish(fix(1).extend().retain(true).build());
+        MqttTestClient office = stack.client(stack.east.port(), "office");
+        subscribe(office, 1);
+        subscribe(office, 2);
 
-        drive(bus, "copy", 1, 1, 2, 120);
+        drive(bus, 1, 1, 2, 120);
 
         assertThat(next(office, "enter 1").isRetain()).isFalse();
         assertThat(MqttPackets.payload(next(office, "exit 1", "enter 2"))).isEqualTo("{\"lon\": 2}");
@@ -89,15 +90,13 @@ class EventsIT {
 
     @Test
     void shouldLetOnlyInsideExpireWithItsFix() throws Exception {
-        int port = stack.kafka.east.port();
+        int port = stack.east.port();
         MqttTestClient office = stack.subscriber(
-                port, "expiry", "geofence", "CIRCLE (1 0, 100)", "geofence-id", "1", "detect", "enter,inside,exit");
+                port, topic, "geofence", "CIRCLE (1 0, 100)", "geofence-id", "1", "detect", "enter,inside,exit");
         MqttTestClient bus = stack.client(port, "bus");
 
         for (int lon : new int[] {1, 1, 2}) {
-            bus.blocking()
-                    .publish(
-                            fix("expiry", lon).extend().messageExpiryInterval(0).build());
+            bus.blocking().publish(fix(lon).extend().messageExpiryInterval(0).build());
         }
 
         next(office, "enter 1", "inside 1");
@@ -106,10 +105,10 @@ class EventsIT {
 
     @Test
     void shouldLetAContentFilterDecideWhatIsSentButNotTheState() throws Exception {
-        int port = stack.kafka.east.port();
+        int port = stack.east.port();
         MqttTestClient office = stack.subscriber(
                 port,
-                "filter",
+                topic,
                 "geofence",
                 "CIRCLE (1 0, 100)",
                 "geofence-id",
@@ -118,9 +117,9 @@ class EventsIT {
                 "enter,exit",
                 "content-filter",
                 "payload.lon > 1");
-        drive(stack.client(port, "bus"), "filter", 1, 2);
+        drive(stack.client(port, "bus"), 1, 2);
         next(office, "exit 1");
-        assertThat(FieldStack.subscribe(office, "$share/g/filter", "geofence", "CIRCLE (1 0, 100)", "detect", "exit")
+        assertThat(FieldStack.subscribe(office, "$share/g/" + topic, "geofence", "CIRCLE (1 0, 100)", "detect", "exit")
                         .toString())
                 .contains("cannot be shared");
     }
@@ -128,43 +127,44 @@ class EventsIT {
     @ParameterizedTest
     @ValueSource(strings = {"kafka", "mqtt"})
     void shouldDetectTheEventsOfAReplayAndLeaveTheLiveBusWhereItIs(String way) throws Exception {
-        MqttTestClient office = stack.client(stack.kafka.east.port(), "office");
-        subscribe(office, way, 1);
-        subscribe(office, way, 2);
-        MqttTestClient bus = stack.client(stack.kafka.east.port(), "bus");
-        drive(bus, way, 1);
+        MqttTestClient office = stack.client(stack.east.port(), "office");
+        subscribe(office, 1);
+        subscribe(office, 2);
+        MqttTestClient bus = stack.client(stack.east.port(), "bus");
+        drive(bus, 1);
         assertThat(propertyValues(next(office, "enter 1"), "replayed")).isEmpty();
 
-        replay(way, List.of(way + ",1000,2,0", way + ",2000,3,0"), ReplayProgress.SILENT);
+        replay(way, List.of(topic + ",1000,2,0", topic + ",2000,3,0"), ReplayProgress.SILENT);
 
         Mqtt5Publish enter = next(office, "enter 2");
         assertThat(propertyValues(enter, "replayed")).containsExactly("true");
         assertThat(propertyValues(enter, "event-time")).containsExactly("1970-01-01T00:00:01Z");
         next(office, "exit 2");
-        drive(bus, way, 1, 3);
+        drive(bus, 1, 3);
         next(office, "exit 1");
     }
 
     @Test
     void shouldKeepReplayedMessagesApartFromTheLocationOfTheirClient() throws Exception {
-        int port = stack.kafka.east.port();
-        MqttTestClient here = stack.subscriber(port, "own", "geofence", "CIRCLE (1 0, 100)");
+        int port = stack.east.port();
+        MqttTestClient here = stack.subscriber(port, topic, "geofence", "CIRCLE (1 0, 100)");
         MqttTestClient phone = stack.client(port, "phone");
         phone.publish("hereabouts/location", QOS_1, "POINT (1 0)");
 
         phone.publish("hereabouts/location", QOS_1, "POINT (2 0)", "replayed", "true");
-        phone.publish("own", QOS_1, "elsewhere", "location", "POINT (3 0)", "replayed", "true");
-        phone.publish("own", QOS_1, "nowhere", "replayed", "true");
-        phone.publish("own", QOS_1, "live", "replayed", "false");
+        phone.publish(topic, QOS_1, "elsewhere", "location", "POINT (3 0)", "replayed", "true");
+        phone.publish(topic, QOS_1, "nowhere", "replayed", "true");
+        phone.publish(topic, QOS_1, "live", "replayed", "false");
 
         FieldStack.awaitPayloads(here, "live");
-        assertThat(phone.publishAsync(MqttPackets.message("own", QOS_1, "", "replayed", "yes"))
+        assertThat(phone.publishAsync(MqttPackets.message(topic, QOS_1, "", "replayed", "yes"))
                         .join()
                         .toString())
                 .contains("replayed: expected true or false");
     }
 
     @Test
+    @OwnStack("joins the trackers' consumer group")
     void shouldSlowOnlyReplaysDownWhileATrackerLags() throws Exception {
         List<String> rows =
                 IntStream.range(0, 8_000).mapToObj(i -> "lag," + i + ",1,0").toList();
@@ -175,11 +175,11 @@ class EventsIT {
                 causes.add(cause);
             }
         };
-        Map<String, Object> settings = stack.kafka.kafka.consumer("stuck");
-        settings.putAll(Map.of("group.id", stack.kafka.topics.trackerGroup(), "auto.offset.reset", "earliest"));
+        Map<String, Object> settings = stack.kafka.consumer("stuck");
+        settings.putAll(Map.of("group.id", stack.topics.trackerGroup(), "auto.offset.reset", "earliest"));
         List<CompletableFuture<?>> replays = new ArrayList<>();
         try (var stuckTracker = new KafkaConsumer<byte[], byte[]>(settings)) {
-            stuckTracker.subscribe(List.of(stack.kafka.topics.publications()));
+            stuckTracker.subscribe(List.of(stack.topics.publications()));
             await().atMost(TIMEOUT)
                     .until(() -> !stuckTracker.poll(Duration.ofMillis(100)).isEmpty());
 
@@ -189,7 +189,7 @@ class EventsIT {
 
             await().atMost(TIMEOUT).until(() -> causes.containsAll(Set.of("the trackers", "the edge")));
             // Without the throttle, the replay would finish first, because it has begun earlier and is shorter.
-            FieldStack.publish(stack.client(stack.kafka.east.port(), "bus"), "lag", FieldStack.numbered("", 16_000));
+            FieldStack.publish(stack.client(stack.east.port(), "bus"), "lag", FieldStack.numbered("", 16_000));
             assertThat(replays).noneMatch(CompletableFuture::isDone);
         }
         assertThat(replays).allSatisfy(replay -> assertThat(replay).succeedsWithin(TIMEOUT));
@@ -198,11 +198,11 @@ class EventsIT {
     /** Replays rows of topic name, time in milliseconds, longitude and latitude, over "kafka" or "mqtt". */
     private void replay(String way, List<String> rows, ReplayProgress progress) {
         try (PublicationSink sink = way.equals("kafka")
-                ? KafkaPublicationSink.open(stack.kafka.kafka, stack.kafka.topics)
-                : MqttPublicationSink.open(MqttAddress.parse("127.0.0.1:" + stack.kafka.east.port()), 1_000, TIMEOUT)) {
-            Path file =
-                    Files.writeString(directory.resolve(way + ".csv"), "topic,at,lon,lat\n" + String.join("\n", rows));
-            ReplayConfig config = ReplayConfig.of(List.of(file), RowMapping.parse(MAPPING));
+                ? KafkaPublicationSink.open(stack.kafka, stack.topics)
+                : MqttPublicationSink.open(MqttAddress.parse("127.0.0.1:" + stack.east.port()), 1_000, TIMEOUT)) {
+            Path file = Files.writeString(
+                    stack.directory.resolve(way + ".csv"), "topic,at,lon,lat\n" + String.join("\n", rows));
+            ReplayConfig config = ReplayConfig.of(List.of(file), RowMapping.parse(MAPPING.formatted(entity)));
             Replay.run(config, sink, PaceClock.SYSTEM, progress);
         } catch (Exception e) {
             throw new CompletionException(e);
@@ -211,7 +211,8 @@ class EventsIT {
 
     @Test
     void shouldFollowARoamingSession() throws Exception {
-        roam("roam", stack.kafka.east.port(), stack.kafka.west.port());
+        stack.endSessionAfterTest(stack.name("office"));
+        roam(stack.east.port(), stack.west.port());
     }
 
     @Test
@@ -222,54 +223,55 @@ class EventsIT {
         FieldEdge a = stack.launch("a", FieldStack.overlay(one, other));
         FieldEdge b = stack.launch("b", FieldStack.overlay(other, one));
         FieldStack.awaitStatus(b, status -> !status.overlay().links().isEmpty());
-        roam("group", a.port(), b.port());
+        roam(a.port(), b.port());
     }
 
     @Test
     @Tag("slow")
     void shouldSurviveTheRestartOfAFieldEdge() throws Exception {
+        try (FieldEdge before = stack.launch("alone");
+                MqttTestClient bus = stack.client(before.port(), "bus")) {
+            enterAndLeave(before.port(), bus);
+        }
         int port = stack.launch("alone").port();
-        enterAndLeave("alone", port, stack.client(port, "bus"));
-        stack.reset();
-        port = stack.launch("alone").port();
-        resume("alone", port, stack.client(port, "bus"));
+        resume(port, stack.client(port, "bus"));
     }
 
-    private void roam(String topic, int from, int to) throws Exception {
+    private void roam(int from, int to) throws Exception {
         MqttTestClient bus = stack.client(from, "bus");
         MqttTestClient witness = stack.subscriber(to, topic, "geofence", "CIRCLE (2 0, 100)");
-        enterAndLeave(topic, from, bus);
+        enterAndLeave(from, bus);
         next(witness);
-        resume(topic, to, bus);
+        resume(to, bus);
     }
 
     /**
      * Creates an offline session that has seen the bus enter geofence 1. The events of the bus's move to geofence 2 are
      * queued.
      */
-    private void enterAndLeave(String topic, int port, MqttTestClient bus) throws Exception {
-        MqttTestClient first = stack.add(MqttTestClient.builder(port, topic)
+    private void enterAndLeave(int port, MqttTestClient bus) throws Exception {
+        MqttTestClient first = stack.add(MqttTestClient.builder(port, stack.name("office"))
                         .manualAcknowledgement()
                         .build())
                 .startSession(HOUR);
-        subscribe(first, topic, 1);
-        drive(bus, topic, 1);
+        subscribe(first, 1);
+        drive(bus, 1);
         next(first, "enter 1").acknowledge();
         // The SUBACK of this subscription shows that the edge has processed the PUBACK.
-        subscribe(first, topic, 2);
+        subscribe(first, 2);
         first.disconnect();
-        drive(bus, topic, 1, 2);
+        drive(bus, 1, 2);
     }
 
-    private void resume(String topic, int port, MqttTestClient bus) throws Exception {
-        MqttTestClient second = stack.add(MqttTestClient.create(port, topic));
+    private void resume(int port, MqttTestClient bus) throws Exception {
+        MqttTestClient second = stack.add(MqttTestClient.create(port, stack.name("office")));
         assertThat(second.resumeSession(HOUR)).isTrue();
-        drive(bus, topic, 2, 3);
+        drive(bus, 2, 3);
         next(second, "exit 1", "enter 2");
         next(second, "exit 2");
     }
 
-    private static void subscribe(MqttTestClient client, String topic, int lon) {
+    private void subscribe(MqttTestClient client, int lon) {
         client.subscribe(
                 topic,
                 QOS_1,
@@ -281,19 +283,19 @@ class EventsIT {
                 "enter,exit");
     }
 
-    private static void drive(MqttTestClient bus, String topic, int... longitudes) {
+    private void drive(MqttTestClient bus, int... longitudes) {
         for (int lon : longitudes) {
-            bus.blocking().publish(fix(topic, lon));
+            bus.blocking().publish(fix(lon));
         }
     }
 
-    private static Mqtt5Publish fix(String topic, int lon) {
+    private Mqtt5Publish fix(int lon) {
         return MqttPackets.message(
                 topic,
                 QOS_1,
                 "{\"lon\": " + lon + "}",
                 "entity",
-                "bus/7",
+                entity,
                 "location",
                 "POINT (" + lon + " 0)",
                 "detect",

@@ -43,6 +43,8 @@ import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.world.ChangeSet;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -65,14 +67,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,36 +84,34 @@ class FieldEdgeIT {
     private static final String IN_PARIS = "CIRCLE (2.36 48.88, 1000)";
     private static final long HOUR = 3_600;
 
-    @TempDir
-    Path directory;
+    /** Numbers the forged uploads of all tests, because the stack drops a repeated sequence number as a duplicate. */
+    private static final AtomicLong UPLOADS = new AtomicLong();
+
+    @RegisterExtension
+    static final SharedStack<FieldStack> STACK = SharedStack.of(FieldStack::new);
 
     private FieldStack stack;
     private FaultProxy radio;
     private int west;
 
-    private long uploads;
-
     @BeforeEach
-    void startStack() throws Exception {
-        stack = new FieldStack(directory);
-        radio = stack.kafka.proxy;
-        west = stack.kafka.west.port();
-    }
-
-    @AfterEach
-    void stopStack() {
-        stack.close();
+    void getStack() {
+        stack = STACK.get();
+        radio = stack.proxy;
+        stack.add((AutoCloseable) radio::restore);
+        west = stack.west.port();
     }
 
     @Test
     void shouldReplaceAndClearRetainedMessagesOfAnotherEntityOnBothSides() throws Exception {
+        String topic = stack.name("sign");
         FieldEdge bus = stack.launch("bus", stack.uplink());
         awaitUplink(bus, true);
         MqttTestClient depot = stack.client(west, "depot");
-        MqttTestClient onBoard = stack.subscriber(bus.port(), "sign");
-        MqttTestClient office = stack.subscriber(west, "sign");
+        MqttTestClient onBoard = stack.subscriber(bus.port(), topic);
+        MqttTestClient office = stack.subscriber(west, topic);
         BiFunction<String, List<String>, Mqtt5Publish> sign =
-                (payload, properties) -> MqttPackets.message("sign", QOS_1, payload, properties.toArray(String[]::new))
+                (payload, properties) -> MqttPackets.message(topic, QOS_1, payload, properties.toArray(String[]::new))
                         .extend()
                         .retain(true)
                         .build();
@@ -120,13 +120,13 @@ class FieldEdgeIT {
         awaitPayloads(onBoard, "old");
         depot.publishAsync(sign.apply("new", List.of())).join();
         awaitPayloads(onBoard, "old", "new");
-        await().untilAsserted(() -> assertThat(retainedOn(bus.port(), "sign")).containsExactly("new"));
+        await().untilAsserted(() -> assertThat(retainedOn(bus.port(), topic)).containsExactly("new"));
 
         onBoard.publishAsync(sign.apply("local", List.of("entity", "sign/2"))).join();
         onBoard.publishAsync(sign.apply("", List.of())).join();
-        assertThat(retainedOn(bus.port(), "sign")).isEmpty();
+        assertThat(retainedOn(bus.port(), topic)).isEmpty();
         await().until(() -> office.payloads().contains("local"));
-        await().untilAsserted(() -> assertThat(retainedOn(west, "sign")).isEmpty());
+        await().untilAsserted(() -> assertThat(retainedOn(west, topic)).isEmpty());
     }
 
     private static List<String> retainedOn(int port, String topic) {
@@ -144,56 +144,60 @@ class FieldEdgeIT {
 
     @Test
     void shouldServeItsClientsWhileCutOffAndCatchUpBothWays() throws Exception {
+        String zoneTopic = stack.name("zone");
+        String warning = stack.name("warning");
+        String alert = stack.name("alert");
         FieldEdge bus = stack.launch("bus", stack.uplink());
         awaitUplink(bus, true);
-        MqttTestClient office = stack.subscriber(west, "bus/#");
+        MqttTestClient office = stack.subscriber(west, stack.name("bus/#"));
         MqttTestClient depot = stack.client(west, "depot");
         MqttTestClient sensor = stack.client(bus.port(), "sensor");
-        MqttTestClient plain = stack.subscriber(bus.port(), "bus/#");
-        MqttTestClient zone = stack.subscriber(bus.port(), "zone", "neighborhood", TwoEdges.neighborhood());
+        MqttTestClient plain = stack.subscriber(bus.port(), stack.name("bus/#"));
+        MqttTestClient zone = stack.subscriber(bus.port(), zoneTopic, "neighborhood", TwoEdges.neighborhood());
         MqttTestClient fenced =
-                stack.subscriber(bus.port(), "warning", "geofence", IN_PARIS, "content-filter", "payload != 0");
-        MqttTestClient located = stack.subscriber(bus.port(), "alert");
+                stack.subscriber(bus.port(), warning, "geofence", IN_PARIS, "content-filter", "payload != 0");
+        MqttTestClient located = stack.subscriber(bus.port(), alert);
         located.publish("hereabouts/location", QOS_1, PARIS);
-        depot.publish("zone", QOS_1, "live", "entity", TwoEdges.neighbor());
+        depot.publish(zoneTopic, QOS_1, "live", "entity", TwoEdges.neighbor());
         awaitPayloads(zone, "live");
 
         radio.cut();
         awaitUplink(bus, false);
         long before = System.currentTimeMillis();
-        publish(sensor, "bus/7", numbered("", 50));
+        publish(sensor, stack.name("bus/7"), numbered("", 50));
         long after = System.currentTimeMillis();
-        sensor.publish("zone", QOS_1, "outside", "entity", "bus/7");
-        sensor.publish("zone", QOS_1, "local", "entity", TwoEdges.neighbor());
+        sensor.publish(zoneTopic, QOS_1, "outside", "entity", "bus/7");
+        sensor.publish(zoneTopic, QOS_1, "local", "entity", TwoEdges.neighbor());
         for (MqttTestClient from : List.of(sensor, depot)) {
-            from.publish("warning", QOS_1, "0", "entity", "e", "location", PARIS);
-            from.publish("warning", QOS_1, "1", "entity", "e", "location", "POINT (2.5 48.88)");
-            from.publish("warning", QOS_1, "2", "entity", "e", "location", PARIS);
-            from.publish("alert", QOS_1, "far", "entity", "e", "geofence", "CIRCLE (8 50, 1000)");
-            from.publish("alert", QOS_1, "near", "entity", "e", "geofence", IN_PARIS);
+            from.publish(warning, QOS_1, "0", "entity", "e", "location", PARIS);
+            from.publish(warning, QOS_1, "1", "entity", "e", "location", "POINT (2.5 48.88)");
+            from.publish(warning, QOS_1, "2", "entity", "e", "location", PARIS);
+            from.publish(alert, QOS_1, "far", "entity", "e", "geofence", "CIRCLE (8 50, 1000)");
+            from.publish(alert, QOS_1, "near", "entity", "e", "geofence", IN_PARIS);
         }
-        depot.publish("zone", QOS_1, "missed", "entity", TwoEdges.neighbor());
+        depot.publish(zoneTopic, QOS_1, "missed", "entity", TwoEdges.neighbor());
         awaitPayloads(plain, numbered("", 50));
         awaitPayloads(zone, "live", "local");
-        assertThat(subscribe(sensor, "zone", "neighborhood", TwoEdges.neighborhood()))
+        assertThat(subscribe(sensor, zoneTopic, "neighborhood", TwoEdges.neighborhood()))
                 .isEqualTo(Ack.granted(1));
         assertThat(subscribe(
                                 sensor,
-                                "zone",
+                                zoneTopic,
                                 "neighborhood",
                                 TwoEdges.CITY.oneStageDescriptor().replaceAll("\\s", ""))
                         .code())
                 .isEqualTo(0x97);
         assertThat(subscribe(
                                 sensor,
-                                "zone",
+                                zoneTopic,
                                 "neighborhood",
                                 "{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}")
                         .code())
                 .isEqualTo(0x83);
-        assertThat(subscribe(sensor, "zone", "geofence", "ENTITY (zone/1)").code())
+        assertThat(subscribe(sensor, zoneTopic, "geofence", "ENTITY (zone/1)").code())
                 .isEqualTo(0x83);
-        assertThat(subscribe(sensor, "zone", "geofence", "AROUND (bus/7, 500)").reason())
+        assertThat(subscribe(sensor, zoneTopic, "geofence", "AROUND (bus/7, 500)")
+                        .reason())
                 .endsWith("or for AROUND with an entity");
         assertThat(office.payloads()).isEmpty();
 
@@ -210,47 +214,51 @@ class FieldEdgeIT {
                 .containsOnly(IN_PARIS);
         awaitStatus(bus, status -> status.journal().backlog() == 0);
         assertThat(plain.payloads()).isEqualTo(numbered("", 50));
-        assertThat(inKafka("bus/7")).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
+        assertThat(inKafka(stack.name("bus/7"))).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
                 .isBetween(before, after));
     }
 
     @Test
     void shouldDownloadButNotAcceptMessagesToAnEntity() throws Exception {
-        stack.kafka.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
-                EntityId.of("paris"),
+        String topic = stack.name("alert");
+        String paris = stack.name("paris");
+        String geofence = "ENTITY (" + paris + ")";
+        stack.put(new PhysicalEntity(
+                EntityId.of(paris),
                 GeometryCodec.readWkt("POLYGON ((2 48, 3 48, 3 49, 2 49, 2 48))"),
-                new TreeSet<>(List.of(Category.of("city")))))));
+                new TreeSet<>(List.of(Category.of("city")))));
         FieldEdge bus = stack.launch("bus", stack.uplink());
         awaitUplink(bus, true);
-        MqttTestClient outside = stack.subscriber(bus.port(), "alert");
-        MqttTestClient inside = stack.subscriber(bus.port(), "alert");
+        MqttTestClient outside = stack.subscriber(bus.port(), topic);
+        MqttTestClient inside = stack.subscriber(bus.port(), topic);
         outside.publish("hereabouts/location", QOS_1, "POINT (8 50)");
         inside.publish("hereabouts/location", QOS_1, PARIS);
 
-        assertThat(inside.publishAsync(MqttPackets.message("alert", QOS_1, "local", "geofence", "ENTITY (paris)"))
+        assertThat(inside.publishAsync(MqttPackets.message(topic, QOS_1, "local", "geofence", geofence))
                         .join()
                         .reason())
                 .startsWith("geofence: a field edge has no world model for ENTITY");
         MqttTestClient depot = stack.client(west, "depot");
-        depot.publish("alert", QOS_1, "for Paris", "geofence", "ENTITY (paris)");
-        depot.publish("alert", QOS_1, "for all");
+        depot.publish(topic, QOS_1, "for Paris", "geofence", geofence);
+        depot.publish(topic, QOS_1, "for all");
 
         awaitPayloads(inside, "for Paris", "for all");
         awaitPayloads(outside, "for all");
         assertThat(MqttPackets.propertyValue(inside.received().remove(), "geofence"))
-                .isEqualTo("ENTITY (paris)");
+                .isEqualTo(geofence);
     }
 
     @Test
     void shouldSendLocalAndDownloadedRetainedMessagesBeforeLiveOnes() throws Exception {
+        String stop = stack.name("stop/");
         FieldEdge ship = launchShip();
         MqttTestClient depot = stack.client(west, "depot");
-        numbered("", 20).forEach(each -> retain(depot, "stop/" + each, each));
-        retain(stack.client(ship.port(), "first"), "stop/next", "replaced");
-        retain(stack.client(ship.port(), "second"), "stop/next", "local");
+        numbered("", 20).forEach(each -> retain(depot, stop + each, each));
+        retain(stack.client(ship.port(), "first"), stop + "next", "replaced");
+        retain(stack.client(ship.port(), "second"), stop + "next", "local");
 
-        MqttTestClient display = stack.subscriber(ship.port(), "stop/#");
-        display.publish("stop/next", MqttQos.AT_MOST_ONCE, "live");
+        MqttTestClient display = stack.subscriber(ship.port(), stop + "#");
+        display.publish(stop + "next", MqttQos.AT_MOST_ONCE, "live");
 
         await().atMost(TIMEOUT).until(() -> display.payloads().contains("live"));
         assertThat(display.payloads())
@@ -258,6 +266,7 @@ class FieldEdgeIT {
                 .containsAll(numbered("", 20))
                 .contains("local")
                 .endsWith("live");
+        awaitStatus(ship, status -> status.journal().backlog() == 0);
     }
 
     @Test
@@ -300,18 +309,20 @@ class FieldEdgeIT {
     @Test
     @Tag("slow")
     void shouldPassTheLargestPublishThroughJournalOverlayAndUplink() throws Exception {
+        String up = stack.name("large/photo/up");
+        String down = stack.name("large/photo/down");
         int one = Ports.free();
         int other = Ports.free();
         FieldEdge gateway = stack.launch("large-gateway", overlay(one, other, stack.uplink()));
         FieldEdge peer = stack.launch("large-peer", overlay(other, one));
         awaitUplink(gateway, true);
-        String payload = "x".repeat(1_799_944);
-        MqttTestClient office = stack.subscriber(west, "large/photo/up");
+        String payload = "x".repeat(1_799_944 - stack.name("").length());
+        MqttTestClient office = stack.subscriber(west, up);
 
-        retain(stack.client(peer.port(), "camera"), "large/photo/up", payload);
-        retain(office, "large/photo/down", payload);
+        retain(stack.client(peer.port(), "camera"), up, payload);
+        retain(office, down, payload);
 
-        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), "large/photo/down"))) {
+        for (MqttTestClient each : List.of(office, stack.subscriber(peer.port(), down))) {
             await().atMost(TIMEOUT).until(() -> each.payloads().equals(List.of(payload)));
         }
     }
@@ -339,14 +350,15 @@ class FieldEdgeIT {
 
     @Test
     void shouldDeliverWarningsWhoseIdsARelayHasGuessedOrCopied() throws Exception {
+        String chart = stack.name("chart");
         FieldEdge ship = launchShip();
-        MqttTestClient bridge = stack.subscriber(ship.port(), "sea/#");
-        MqttTestClient spy = stack.subscriber(west, "chart");
+        MqttTestClient bridge = stack.subscriber(ship.port(), stack.name("sea/#"));
+        MqttTestClient spy = stack.subscriber(west, chart);
         MqttTestClient coastGuard = stack.client(west, "coast-guard");
-        MqttTestClient relay = stack.client(west, "$field/pirate");
+        MqttTestClient relay = connectRelay();
         coastGuard
                 .blocking()
-                .publish(MqttPackets.message("chart", QOS_1, "reef", "entity", "e")
+                .publish(MqttPackets.message(chart, QOS_1, "reef", "entity", "e")
                         .extend()
                         .retain(true)
                         .build());
@@ -355,28 +367,30 @@ class FieldEdgeIT {
         List<String> chosen = IntStream.range(0, 6)
                 .mapToObj(i -> "%032x".formatted(seen.add(BigInteger.valueOf(i))))
                 .toList();
-        chosen.forEach(id -> assertThat(upload(relay, forged("sea/chat").setPublicationId(id)))
-                .isEqualTo(Ack.SUCCESS));
+        chosen.forEach(
+                id -> assertThat(upload(relay, forged(stack.name("sea/chat")).setPublicationId(id)))
+                        .isEqualTo(Ack.SUCCESS));
         await().until(() -> bridge.received().size() == 6);
 
-        publish(coastGuard, "sea/warning", numbered("storm", 5));
+        publish(coastGuard, stack.name("sea/warning"), numbered("storm", 5));
 
         await().untilAsserted(() -> assertThat(bridge.payloads()).containsAll(numbered("storm", 5)));
-        awaitPayloads(stack.subscriber(ship.port(), "chart"), "reef");
+        awaitPayloads(stack.subscriber(ship.port(), chart), "reef");
         assertThat(publicationIds(bridge)).doesNotHaveDuplicates().doesNotContainAnyElementsOf(chosen);
     }
 
     @Test
     void shouldShowOneIdOnBoardAndAshoreThatNoOtherRelayCanCopy() throws Exception {
+        String topic = stack.name("ferry");
         FieldEdge ship = launchShip();
-        MqttTestClient ashore = stack.subscriber(west, "ferry");
-        MqttTestClient onBoard = stack.subscriber(ship.port(), "ferry");
-        publish(onBoard, "ferry", List.of("mayday"));
+        MqttTestClient ashore = stack.subscriber(west, topic);
+        MqttTestClient onBoard = stack.subscriber(ship.port(), topic);
+        publish(onBoard, topic, List.of("mayday"));
         awaitPayloads(onBoard, "mayday");
         awaitPayloads(ashore, "mayday");
         String id = publicationIds(onBoard).get(0);
 
-        upload(stack.client(west, "$field/pirate"), forged("ferry").setPublicationId(id));
+        upload(connectRelay(), forged(topic).setPublicationId(id));
 
         awaitPayloads(ashore, "mayday", "forged");
         assertThat(publicationIds(ashore)).startsWith(id).doesNotHaveDuplicates();
@@ -384,10 +398,10 @@ class FieldEdgeIT {
 
     @Test
     void shouldAcceptAnyPublisherAndEventTimeFromARelay() {
-        assertThat(upload(stack.client(west, "$field/pirate"), forged("stated").setEventTime(1_000)))
-                .isEqualTo(Ack.SUCCESS);
+        String topic = stack.name("stated");
+        assertThat(upload(connectRelay(), forged(topic).setEventTime(1_000))).isEqualTo(Ack.SUCCESS);
 
-        assertThat(inKafka("stated")).singleElement().satisfies(stored -> {
+        assertThat(inKafka(topic)).singleElement().satisfies(stored -> {
             assertThat(stored.getPublisher()).isEqualTo("somebody");
             assertThat(stored.getEventTime()).isEqualTo(1_000);
         });
@@ -395,7 +409,8 @@ class FieldEdgeIT {
 
     @Test
     void shouldStripTheUserPropertiesThatARelayForges() {
-        MqttTestClient office = stack.subscriber(west, "forgery");
+        String topic = stack.name("forgery");
+        MqttTestClient office = stack.subscriber(west, topic);
         List<UserProperty> properties = List.of(
                 new UserProperty("entity", "police/1"),
                 new UserProperty("kafka-topic", "audit"),
@@ -408,7 +423,7 @@ class FieldEdgeIT {
                 new UserProperty("detect", "enter depot"),
                 new UserProperty("line", "M41"));
 
-        upload(stack.client(west, "$field/pirate"), forged("forgery").setUserProperties(properties));
+        upload(connectRelay(), forged(topic).setUserProperties(properties));
 
         awaitPayloads(office, "forged");
         assertThat(office.received().element().getUserProperties().asList())
@@ -423,7 +438,7 @@ class FieldEdgeIT {
 
     @Test
     void shouldAuthorizeAnUploadBeforeParsingItsGeofence() {
-        MqttTestClient relay = stack.client(west, "$field/pirate");
+        MqttTestClient relay = connectRelay();
 
         assertThat(upload(relay, forged("hereabouts/in/x").setGeofence("POLYGON ("))
                         .code())
@@ -434,29 +449,34 @@ class FieldEdgeIT {
 
     @Test
     void shouldRefuseUploadsThatNoPublishCouldHaveCaused() {
-        MqttTestClient office = stack.subscriber(west, "odd/#");
-        MqttTestClient relay = stack.client(west, "$field/pirate");
+        String topic = stack.name("odd");
+        MqttTestClient office = stack.subscriber(west, topic + "/#");
+        MqttTestClient relay = connectRelay();
 
         assertThat(Stream.of(
                         forged("odd/".repeat(10_000)).setRetain(true),
-                        forged("odd").setEdge(""),
-                        forged("odd").setPublisher("x".repeat(100_000)),
-                        forged("odd").setEventTime(Long.MIN_VALUE),
-                        forged("odd").setPayloadFormatIndicator(7)))
+                        forged(topic).setEdge(""),
+                        forged(topic).setPublisher("x".repeat(100_000)),
+                        forged(topic).setEventTime(Long.MIN_VALUE),
+                        forged(topic).setPayloadFormatIndicator(7)))
                 .map(each -> upload(relay, each).code())
                 .containsOnly(0x83);
         assertThat(upload(relay, forged("$hereabouts/events/forged/silent")).code())
                 .isEqualTo(0x90);
-        assertThat(upload(relay, forged("odd"))).isEqualTo(Ack.SUCCESS);
+        assertThat(upload(relay, forged(topic))).isEqualTo(Ack.SUCCESS);
         awaitPayloads(office, "forged");
     }
 
-    private static Publication.Builder forged(String topic) {
+    private MqttTestClient connectRelay() {
+        return stack.add(MqttTestClient.connected(west, stack.relayId("pirate")));
+    }
+
+    private Publication.Builder forged(String topic) {
         return Publication.newBuilder()
                 .setTopic(topic)
                 .setPublicationId("id")
                 .setPublisher("somebody")
-                .setEdge("pirate")
+                .setEdge(stack.name("pirate"))
                 .setQos(1)
                 .setRetain(false)
                 .setEventTime(System.currentTimeMillis())
@@ -467,7 +487,7 @@ class FieldEdgeIT {
     private Ack upload(MqttTestClient relay, Publication.Builder publication) {
         RelayedPublication relayed = RelayedPublication.newBuilder()
                 .setEpoch(1)
-                .setSequence(++uploads)
+                .setSequence(UPLOADS.incrementAndGet())
                 .setKey("pirate/1")
                 .setPublication(ByteBuffer.wrap(Framing.encode(publication.build())))
                 .build();
@@ -488,20 +508,21 @@ class FieldEdgeIT {
     @Test
     @Tag("slow")
     void shouldLoseOnlyTheDamagedMessageOfABacklogAndReportIt() throws Exception {
-        MqttTestClient office = stack.subscriber(west, "damaged");
+        String topic = stack.name("damaged");
+        MqttTestClient office = stack.subscriber(west, topic);
         List<String> expected = new ArrayList<>(numbered("reading-", 300));
         FieldEdge before = stack.launch("damaged");
         MqttTestClient offline =
                 stack.add(MqttTestClient.create(before.port(), "offline")).startSession(HOUR);
-        offline.subscribe("damaged", QOS_1);
+        offline.subscribe(topic, QOS_1);
         offline.disconnect();
-        publish(stack.client(before.port(), "sensor"), "damaged", expected);
+        publish(stack.client(before.port(), "sensor"), topic, expected);
         before.close();
         flipBitInWriteAheadLog("damaged", expected.remove(9));
 
         radio.cut();
         FieldEdge after = stack.launch("damaged", stack.uplink());
-        publish(stack.client(after.port(), "sensor"), "damaged", List.of("later"));
+        publish(stack.client(after.port(), "sensor"), topic, List.of("later"));
         expected.add("later");
         radio.restore();
 
@@ -517,12 +538,13 @@ class FieldEdgeIT {
     @Test
     @Tag("slow")
     void shouldUploadFromAPeerWhatTheDamagedJournalOfAGatewayHasLost() throws Exception {
+        String topic = stack.name("convoy");
         int one = Ports.free();
         int other = Ports.free();
-        MqttTestClient office = stack.subscriber(west, "convoy");
+        MqttTestClient office = stack.subscriber(west, topic);
         FieldEdge origin = stack.launch("origin", overlay(one, other));
         FieldEdge courier = stack.launch("courier", overlay(other, one));
-        publish(stack.client(origin.port(), "sensor"), "convoy", numbered("reading-", 20));
+        publish(stack.client(origin.port(), "sensor"), topic, numbered("reading-", 20));
         awaitStatus(courier, status -> status.journal().backlog() == 20);
         origin.close();
         courier.close();
@@ -539,7 +561,7 @@ class FieldEdgeIT {
     }
 
     private void flipBitInWriteAheadLog(String edge, String payload) throws IOException {
-        try (var logs = Files.newDirectoryStream(directory.resolve(edge).resolve("field/journal"), "*.log")) {
+        try (var logs = Files.newDirectoryStream(stack.dataOf(edge).resolve("field/journal"), "*.log")) {
             Path log = logs.iterator().next();
             byte[] bytes = Files.readAllBytes(log);
             bytes[new String(bytes, ISO_8859_1).indexOf(payload)] ^= 1;
@@ -549,7 +571,7 @@ class FieldEdgeIT {
 
     private List<Publication> inKafka(String topic) {
         List<byte[]> values = new ArrayList<>();
-        TopicReader.readAll(stack.kafka.kafka, stack.kafka.topics.publications(), record -> values.add(record.value()));
+        TopicReader.readAll(stack.kafka, stack.topics.publications(), record -> values.add(record.value()));
         List<Publication> found = new ArrayList<>();
         for (byte[] value : values) {
             try {
@@ -566,7 +588,7 @@ class FieldEdgeIT {
     @ValueSource(strings = {"replicate", "mft"})
     @Tag("core")
     void shouldSplitAndMergeAGroupAndLetAClientRoamInIt(String protocol) throws Exception {
-        String topic = "group/" + protocol;
+        String topic = stack.name("group");
         String setting = "overlay.protocol=" + protocol;
         int portA = Ports.free();
         int portB = Ports.free();
@@ -585,7 +607,7 @@ class FieldEdgeIT {
         awaitRoute(atC, a, "ping-a");
 
         link.cut();
-        awaitStatus(b, status -> !status.overlay().links().contains(protocol + "-c"));
+        awaitStatus(b, status -> !status.overlay().links().contains(stack.name(protocol + "-c")));
         awaitStatus(c, status -> status.overlay().links().isEmpty());
         publish(atA, topic, numbered("a", 10));
         publish(atC, topic, numbered("c", 10));
@@ -618,8 +640,10 @@ class FieldEdgeIT {
                     status -> status.journal().backlog() == 0
                             && !status.overlay().gateways().isEmpty());
             assertThat(inKafka(topic)).hasSize(21);
-            MqttTestClient zone = stack.subscriber(c.port(), "zone", "neighborhood", TwoEdges.neighborhood());
-            stack.client(west, "depot").publish("zone", QOS_1, "by the gateway", "entity", TwoEdges.neighbor());
+            MqttTestClient zone =
+                    stack.subscriber(c.port(), stack.name("zone"), "neighborhood", TwoEdges.neighborhood());
+            stack.client(west, "depot")
+                    .publish(stack.name("zone"), QOS_1, "by the gateway", "entity", TwoEdges.neighbor());
             awaitPayloads(zone, "by the gateway");
             assertThat(atC.payloads()).hasSize(21);
         }
@@ -669,7 +693,8 @@ class FieldEdgeIT {
      * wait for the group. Links preserve order, so after a call for each direction, all earlier subscriptions and
      * announcements have propagated too.
      */
-    private void awaitRoute(MqttTestClient from, FieldEdge to, String topic) {
+    private void awaitRoute(MqttTestClient from, FieldEdge to, String name) {
+        String topic = stack.name(name);
         MqttTestClient probe = stack.subscriber(to.port(), topic);
         await().atMost(TIMEOUT).until(() -> {
             from.publish(topic, QOS_1, "");
@@ -679,22 +704,24 @@ class FieldEdgeIT {
 
     @Test
     void shouldKeepBacklogSessionsRetainedMessagesAndMembersOverACrashWhileCutOff() throws Exception {
-        Path descriptor = Files.writeString(directory.resolve("zone.json"), TwoEdges.neighborhood());
-        MqttTestClient office = stack.subscriber(west, "kill/#");
+        String numbers = stack.name("kill/n");
+        String state = stack.name("kill/r");
+        Path descriptor = Files.writeString(stack.directory.resolve("zone.json"), TwoEdges.neighborhood());
+        MqttTestClient office = stack.subscriber(west, stack.name("kill/#"));
         FieldEdge first = stack.launch("kill", stack.uplink(), "field.neighborhoods=" + descriptor);
         awaitStatus(first, status -> status.members().neighborhoods() == 1);
         radio.cut();
         MqttTestClient offline =
                 stack.add(MqttTestClient.create(first.port(), "offline")).startSession(HOUR);
-        offline.subscribe("kill/n", MqttQos.EXACTLY_ONCE);
+        offline.subscribe(numbers, MqttQos.EXACTLY_ONCE);
         offline.disconnect();
         MqttTestClient sensor = stack.client(first.port(), "sensor");
         sensor.blocking()
-                .publish(MqttPackets.message("kill/r", MqttQos.EXACTLY_ONCE, "state", "entity", "bus/7")
+                .publish(MqttPackets.message(state, MqttQos.EXACTLY_ONCE, "state", "entity", "bus/7")
                         .extend()
                         .retain(true)
                         .build());
-        publish(sensor, "kill/n", numbered("", 300));
+        publish(sensor, numbers, numbered("", 300));
 
         Path crashed = copyOfRunningJournal("kill");
         first.close();
@@ -704,21 +731,21 @@ class FieldEdgeIT {
         assertThat(resumed.resumeSession(HOUR)).isTrue();
         awaitPayloads(resumed, numbered("", 300));
         assertThat(second.status().journal().damage()).isEmpty();
-        awaitPayloads(stack.subscriber(second.port(), "kill/r"), "state");
+        awaitPayloads(stack.subscriber(second.port(), state), "state");
         assertThat(subscribe(resumed, "any", "neighborhood", TwoEdges.neighborhood()))
                 .isEqualTo(Ack.granted(1));
         radio.restore();
         awaitPayloads(
                 office,
                 Stream.concat(Stream.of("state"), numbered("", 300).stream()).toList());
-        awaitPayloads(stack.subscriber(west, "kill/r"), "state");
+        awaitPayloads(stack.subscriber(west, state), "state");
     }
 
     /** Returns a data directory with the journal that a kill of the edge would leave behind now. */
     private Path copyOfRunningJournal(String edge) throws IOException {
-        Path data = directory.resolve(edge + "-crashed");
+        Path data = stack.dataOf(edge + "-crashed");
         Path copy = Files.createDirectories(data.resolve("field/journal"));
-        try (Stream<Path> files = Files.list(directory.resolve(edge).resolve("field/journal"))) {
+        try (Stream<Path> files = Files.list(stack.dataOf(edge).resolve("field/journal"))) {
             // The file SYNCED is copied before the write-ahead log, so that it cannot be ahead of the log.
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
@@ -730,7 +757,7 @@ class FieldEdgeIT {
     @Test
     @Tag("slow")
     void shouldUploadABacklogOfTwelveOnceWhenTheFirstUplinkFailsAfterTwo() throws Exception {
-        String topic = "failover";
+        String topic = stack.name("failover");
         FaultProxy toWest = stack.add(FaultProxy.to("127.0.0.1", west));
         toWest.cut();
         radio.cut();
@@ -753,11 +780,11 @@ class FieldEdgeIT {
     @ValueSource(booleans = {true, false})
     @Tag("slow")
     void shouldRefuseWhileTheDiskIsFullAndLoseNothingAcknowledged(boolean byItself) throws Exception {
-        String topic = "disk-" + byItself;
-        Path data = directory.resolve(topic);
+        String topic = stack.name("disk");
+        Path data = stack.dataOf("bus");
         stack.add(SmallDisk.SmallFileSystem.mount(data));
         radio.cut();
-        FieldEdge bus = stack.launch(topic, stack.uplink());
+        FieldEdge bus = stack.launch("bus", stack.uplink());
         List<String> acknowledged = new ArrayList<>();
         if (byItself) {
             acknowledged.addAll(fill(bus, topic, 200_000));
@@ -780,7 +807,7 @@ class FieldEdgeIT {
 
         drain(bus, topic, acknowledged);
         bus.close();
-        assertThat(stack.launch(topic).status().journal().damage()).isEmpty();
+        assertThat(stack.launch("bus").status().journal().damage()).isEmpty();
     }
 
     private List<String> fill(FieldEdge bus, String topic, int bytes) {
@@ -813,7 +840,7 @@ class FieldEdgeIT {
     @Test
     @Tag("slow")
     void shouldKeepOrderAndExpiryWithClocksThatAreAYearAheadAndAYearBehind() throws Exception {
-        String topic = "clock";
+        String topic = stack.name("clock");
         int one = Ports.free();
         int other = Ports.free();
         FieldEdge wrong =
@@ -854,6 +881,7 @@ class FieldEdgeIT {
 
     @Test
     @Tag("slow")
+    @OwnStack("checks all wills in Kafka, and changes the world")
     void shouldBringRetainedMessagesWillsAndChangesOfMembers() throws Exception {
         MqttTestClient depot = stack.client(west, "depot");
         depot.blocking()
@@ -866,7 +894,7 @@ class FieldEdgeIT {
         MqttTestClient display = stack.subscriber(bus.port(), "plan");
         awaitPayloads(display, "timetable");
         assertThat(display.received().element().isRetain()).isTrue();
-        stack.client(stack.kafka.east.port(), "at-the-uplink").publish("plan", QOS_1, "without entity");
+        stack.client(stack.east.port(), "at-the-uplink").publish("plan", QOS_1, "without entity");
         awaitPayloads(display, "timetable", "without entity");
 
         display.disconnect();
@@ -881,7 +909,7 @@ class FieldEdgeIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(again.payloads()).containsExactlyInAnyOrderElementsOf(expected));
             again.disconnect();
-            await().until(() -> stack.kafka.east.subscriptions("$field/misc").isEmpty());
+            await().until(() -> stack.east.subscriptions(stack.relayId("misc")).isEmpty());
             depot.blocking()
                     .publish(MqttPackets.message("plan", QOS_1, "", "entity", "e")
                             .extend()
@@ -903,7 +931,7 @@ class FieldEdgeIT {
         awaitPayloads(office, "gone");
         awaitPayloads(worker, "gone");
         List<String> wills = new ArrayList<>();
-        TopicReader.readAll(stack.kafka.kafka, stack.kafka.topics.publications(), record -> {
+        TopicReader.readAll(stack.kafka, stack.topics.publications(), record -> {
             if (WillHeader.isIn(record.headers())) {
                 wills.add(assertDoesNotThrow(() -> Framing.decode(record.value(), Publication.class))
                         .getTopic());
@@ -921,23 +949,24 @@ class FieldEdgeIT {
                 .filter(each -> each.id().value().equals(TwoEdges.neighbor()))
                 .findFirst()
                 .orElseThrow();
-        stack.kafka.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+        stack.world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
                 EntityId.of("zone/new"), neighbor.geometry(), neighbor.categories(), neighbor.properties()))));
         MqttTestClient sensor = stack.client(bus.port(), "sensor");
         await().atMost(TIMEOUT).until(() -> {
             sensor.publish("zone", QOS_1, "new member", "entity", "zone/new");
             return zone.payloads().contains("new member");
         });
-        stack.client(west, "$field/misc");
+        stack.add(MqttTestClient.connected(west, stack.relayId("misc")));
         awaitStatus(bus, status -> status.uplink().problem().contains("same edge.id"));
         await().atMost(TIMEOUT).until(() -> zone.payloads().stream().anyMatch(each -> each.contains("\"outdated\"")));
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldSendAndGetOnlyWhatItsRoleMayOverTls() throws Exception {
-        EdgeKeystore key = EdgeKeystore.make(Files.createDirectories(directory.resolve("tls")));
+        EdgeKeystore key = EdgeKeystore.make(Files.createDirectories(stack.directory.resolve("tls")));
         Path file = Files.writeString(
-                directory.resolve("security.yaml"),
+                stack.directory.resolve("security.yaml"),
                 """
                 users:
                   fleet: {password: '%1$s', roles: [fleet]}
@@ -957,8 +986,8 @@ class FieldEdgeIT {
                 EdgeConfig.of(
                         EdgeId.of("secured"),
                         Settings.load(Optional.empty(), settings, Map.of()),
-                        stack.kafka.kafka,
-                        stack.kafka.topics),
+                        stack.kafka,
+                        stack.topics),
                 new SimpleMeterRegistry()));
         BiFunction<String, String, String[]> as = (user, host) -> new String[] {
             "field.uplink=mqtts://" + host + ":" + secured.port(),

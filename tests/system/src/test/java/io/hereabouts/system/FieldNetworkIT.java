@@ -35,6 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -75,6 +76,7 @@ class FieldNetworkIT {
      */
     private List<Integer> uplinks = List.of();
 
+    private Started ofTest = new Started();
     private MqttTestClient office;
     private String topic = "";
     private int rounds;
@@ -85,7 +87,7 @@ class FieldNetworkIT {
         network = started.add(new RadioNetwork(ALL.size()));
         uplinks = Stream.of("north", "south")
                 .map(id -> started.add(Edge.launch(
-                                EdgeConfig.builder(EdgeId.of(id), stack.kafka.kafka, stack.kafka.topics)
+                                EdgeConfig.builder(EdgeId.of(id), stack.kafka, stack.topics)
                                         .listen("0.0.0.0", 0)
                                         .build(),
                                 new SimpleMeterRegistry()))
@@ -104,7 +106,7 @@ class FieldNetworkIT {
 
     private void start(int host) {
         Optional.ofNullable(edges.get(host)).ifPresent(ChildProcess::kill);
-        Map<String, String> settings = stack.settings(
+        Map<String, String> settings = stack.fieldSettings(
                 "e" + host,
                 "mqtt.host=0.0.0.0",
                 "mqtt.port=1883",
@@ -124,18 +126,23 @@ class FieldNetworkIT {
 
     @BeforeEach
     void subscribeEverywhere() throws InterruptedException {
-        stack.reset();
         published.clear();
         topic = "net/" + ++rounds;
-        office = stack.subscriber(stack.kafka.west.port(), topic);
+        office = ofTest.add(stack.subscriber(stack.west.port(), topic));
         for (int host : ALL) {
             connect(host).subscribe(topic, QOS_1);
         }
     }
 
+    @AfterEach
+    void closeClients() {
+        ofTest.close();
+        ofTest = new Started();
+    }
+
     private MqttTestClient connect(int host) throws InterruptedException {
         edgeOf(host).awaitReady();
-        MqttTestClient client = stack.add(MqttTestClient.builder(1883, "c" + host + "-" + rounds)
+        MqttTestClient client = ofTest.add(MqttTestClient.builder(1883, "c" + host + "-" + rounds)
                 .configure(builder -> builder.serverHost(network.address(host)))
                 .build());
         client.resumeSession(600);
@@ -227,7 +234,7 @@ class FieldNetworkIT {
         before.disconnect();
         publishAt(List.of(2, 4));
 
-        MqttTestClient moved = stack.add(MqttTestClient.builder(1883, "c1-" + rounds)
+        MqttTestClient moved = ofTest.add(MqttTestClient.builder(1883, "c1-" + rounds)
                 .configure(builder -> builder.serverHost(network.address(5)))
                 .build());
         assertThat(moved.resumeSession(600)).isTrue();

@@ -8,7 +8,6 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.field.FieldStatus;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
@@ -29,39 +28,44 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A fixture with the ordinary edges east and west, and with field edges in this process. Their uplink is the proxy in
- * front of east.
+ * The ordinary edges east and west, and the field edges that a test launches in this process. Their uplink is the proxy
+ * in front of east. The id of a field edge is its {@linkplain #name name} in the running test.
  */
-final class FieldStack implements AutoCloseable {
+class FieldStack extends TwoEdges {
     static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    final TwoEdges kafka;
-    private final Path directory;
-    private Started ofTest = new Started();
-
     FieldStack(Path directory) throws Exception {
-        this.directory = directory;
-        this.kafka = new TwoEdges(directory);
+        super(directory);
+    }
+
+    /** Returns the data directory of a field edge. */
+    Path dataOf(String id) {
+        return directory.resolve(name(id));
+    }
+
+    /** Returns the client id with which a field edge connects to its uplink. */
+    String relayId(String id) {
+        return "$field/" + name(id);
     }
 
     /** Returns the settings of a field edge without an uplink, plus further settings given as {@code key=value}. */
-    Map<String, String> settings(String id, String... more) {
+    Map<String, String> fieldSettings(String id, String... more) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "edge.mode",
                 "field",
                 "edge.id",
-                id,
+                name(id),
                 "mqtt.port",
                 "0",
                 "data",
-                directory.resolve(id).toString()));
+                dataOf(id).toString()));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         return settings;
     }
 
     String uplink() {
-        return "field.uplink=mqtt://127.0.0.1:" + kafka.proxy.port();
+        return "field.uplink=mqtt://127.0.0.1:" + proxy.port();
     }
 
     /** Returns the settings for one of two field edges that form a group on the loopback address. */
@@ -77,19 +81,13 @@ final class FieldStack implements AutoCloseable {
     }
 
     FieldEdge launch(Clock clock, String id, String... more) throws Exception {
+        if (Stream.of(more).anyMatch(setting -> setting.startsWith(uplink()))) {
+            endSessionAfterTest(relayId(id));
+        }
         return add(FieldEdge.launch(
-                FieldConfig.of(Settings.load(Optional.empty(), settings(id, more), Map.of())),
+                FieldConfig.of(Settings.load(Optional.empty(), fieldSettings(id, more), Map.of())),
                 new SimpleMeterRegistry(),
                 clock));
-    }
-
-    /** Registers a resource to be closed by {@link #reset}, and returns it. */
-    <T extends AutoCloseable> T add(T part) {
-        return ofTest.add(part);
-    }
-
-    MqttTestClient client(int port, String id) {
-        return add(MqttTestClient.connected(port, id));
     }
 
     MqttTestClient subscriber(int port, String topicFilter, String... properties) {
@@ -132,18 +130,5 @@ final class FieldStack implements AutoCloseable {
                 .subscribe(MqttPackets.subscription(topicFilter, QOS_1, properties))
                 .handle((granted, e) -> e == null ? Ack.granted(1) : Ack.of(e))
                 .join();
-    }
-
-    /** Restores the proxy, and closes everything that the current test has started. */
-    void reset() {
-        kafka.proxy.restore();
-        ofTest.close();
-        ofTest = new Started();
-    }
-
-    @Override
-    public void close() {
-        reset();
-        kafka.close();
     }
 }

@@ -132,7 +132,9 @@ class HistoryFailoverIT {
             "world.postgis.password=" + database.password()
         };
         startStack(input, settings);
-        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings).start());
+        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
+                .arguments("--set", Cluster.QUICK_FAILOVER)
+                .start());
         startConsole();
         killWhileRecording(victim, input.part(0, 4));
         stack.startTracker(cluster.meters);

@@ -11,12 +11,11 @@ import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.process.StalledConnections;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +25,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,65 +42,94 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
 
 /** Tests the HTTP API for the world model and live data, on a stack with a security file. */
-@SuppressWarnings("NullAway.Init")
 class HttpApiIT {
 
-    private static final String HASH = Passwords.cheapHash("secret");
+    private static final String SECURITY =
+            """
+            users:
+              reader: {password: '%1$s', roles: [read]}
+              greedy: {password: '%1$s', roles: [read]}
+              writer: {password: '%1$s', roles: [write]}
+              leaver: {password: '%1$s', roles: [read]}
+              root: {password: '%1$s', roles: [read, write, administer]}
+              idle: {password: '%1$s', roles: [none]}
+              no-read-world: {password: '%1$s', roles: [no-read-world]}
+              no-write-world: {password: '%1$s', roles: [no-write-world]}
+              no-read-history: {password: '%1$s', roles: [no-read-history]}
+              no-read-state: {password: '%1$s', roles: [no-read-state]}
+              no-administer: {password: '%1$s', roles: [no-administer]}
+            roles:
+              no-read-world: {permissions: [write-world, read-state, administer, read-history]}
+              no-write-world: {permissions: [read-world, read-state, administer, read-history]}
+              no-read-state: {permissions: [read-world, write-world, administer, read-history]}
+              no-read-history: {permissions: [read-world, write-world, read-state, administer]}
+              no-administer: {permissions: [read-world, write-world, read-state, read-history]}
+              administer:
+                permissions: [administer, read-state, read-history]
+                subscribe: [{topics: 'open/#', geofences: true}]
+              none: {permissions: [write-world]}
+              read: {permissions: [read-world], subscribe: [{topics: 'open/#'}], client-ids: ['${username}']}
+              write:
+                permissions: [write-world]
+                subscribe: [{topics: '#'}]
+                publish: [{topics: '#', about: anything}]
+            """;
+
     private static final String POINT =
             "{'type':'Feature','categories':['gate'],'geometry':{'type':'Point','coordinates':[90,66.51326]}}";
 
-    @TempDir
-    Path directory;
+    /** A stack with a console, whose world model contains only {@code gate/1} between tests. */
+    private static final class OneGate extends Cluster {
 
-    private TestKafka kafka;
-    private EmbeddedStack stack;
+        final URI console;
+
+        OneGate(Path directory) throws Exception {
+            super(directory, 1);
+            try {
+                EmbeddedStack stack = startStack(
+                        List.of(), secure(SECURITY), "security.reload=100ms", "console.url=https://map.example");
+                console = URI.create(
+                        "http://127.0.0.1:" + stack.startConsole(meters).port());
+                new ApiClient(console, "Authorization", HttpAuthenticator.basic("writer", "secret"))
+                        .expect(200, "PUT", "entities/gate%2F1", POINT);
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        /** The only MQTT client is the console, which keeps its connections open for a minute to reuse them. */
+        @Override
+        protected List<String> leftovers() {
+            return List.of();
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<OneGate> STACK = SharedStack.of(OneGate::new);
+
+    private OneGate cluster;
     private URI console;
     private ApiClient reader;
     private ApiClient writer;
 
     @BeforeEach
-    void start() throws Exception {
-        var metrics = new SimpleMeterRegistry();
-        kafka = TestKafka.shared();
-        stack = EmbeddedStack.launch(
-                Settings.load(
-                        Optional.empty(),
-                        Map.of(
-                                "data",
-                                directory.resolve("data").toString(),
-                                "kafka.bootstrap-servers",
-                                kafka.bootstrapServers(),
-                                "topics.prefix",
-                                kafka.prefix(),
-                                "topics.partitions",
-                                "1",
-                                "mqtt.port",
-                                "0",
-                                "console.port",
-                                "0",
-                                "console.url",
-                                "https://map.example",
-                                "security.file",
-                                securityFile("leaver").toString(),
-                                "security.reload",
-                                "100ms"),
-                        Map.of()),
-                metrics);
-        console = URI.create("http://127.0.0.1:" + stack.startConsole(metrics).port());
+    void logIn() throws Exception {
+        cluster = STACK.get();
+        console = cluster.console;
         reader = as("reader");
         writer = as("writer");
-        writer.expect(200, "PUT", "entities/gate%2F1", POINT);
     }
 
     @AfterEach
-    void stop() {
-        stack.close();
-        kafka.close();
+    void requireThatTheTestHasDeletedItsEntities() throws Exception {
+        assertThat(reader.expect(200, "GET", "entities", "").path("entities").findValuesAsText("id"))
+                .containsExactly("gate/1");
     }
 
     @Test
@@ -300,7 +327,7 @@ class HttpApiIT {
     @Test
     void shouldReadNoOtherFileThanTheUpload() throws Exception {
         JsonNode before = reader.expect(200, "GET", "world", "");
-        Path secret = Files.writeString(directory.resolve("secret.csv"), "id,WKT\nhunter2,POINT (1 2)\n");
+        Path secret = Files.writeString(cluster.directory.resolve("secret.csv"), "id,WKT\nhunter2,POINT (1 2)\n");
         String vrt = "<OGRVRTDataSource><OGRVRTLayer name=\"secret\"><SrcDataSource>" + secret
                 + "</SrcDataSource><LayerSRS>WGS84</LayerSRS></OGRVRTLayer></OGRVRTDataSource>";
         String xxe = "<!DOCTYPE osm [<!ENTITY x SYSTEM \"" + secret.toUri() + "\">]>"
@@ -524,6 +551,7 @@ class HttpApiIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldEndStreamsWithLogoutAndWithTheirUser() throws Exception {
         ApiClient leaver = as("leaver");
         String cookie = leaver.send("POST", "session", "{'user':'leaver','password':'secret'}")
@@ -539,13 +567,14 @@ class HttpApiIT {
             browser.expect(204, "DELETE", "session", "");
             browser.line(first, "closed");
             browser.expect(401, "GET", "world", "");
-            securityFile("successor");
+            cluster.secure(SECURITY.replace("leaver", "successor"));
             leaver.line(second, "closed");
             await().untilAsserted(() -> leaver.expect(401, "GET", "world", ""));
         }
     }
 
     @Test
+    @OwnStack("uses up the live streams, of which the closed streams of earlier tests may still hold some")
     void shouldLimitStreamsAndFreeThoseThatAreClosed() throws Exception {
         ApiClient greedy = as("greedy");
         String subscribe = "{'topicFilter':'open/c'}";
@@ -602,8 +631,9 @@ class HttpApiIT {
     }
 
     private void assertThatOthersSubscribeAndReceive() throws Exception {
-        try (var stream = reader.live("{'topicFilter':'open/d'}")) {
-            writer.expect(204, "POST", "publish", "{'topic':'open/d','entity':'gate/1','payload':'served'}");
+        String topic = "open/" + cluster.name("d");
+        try (var stream = reader.live("{'topicFilter':'" + topic + "'}")) {
+            writer.expect(204, "POST", "publish", "{'topic':'" + topic + "','entity':'gate/1','payload':'served'}");
             reader.line(stream, "served");
         }
     }
@@ -631,7 +661,7 @@ class HttpApiIT {
         return operations;
     }
 
-    /** Uploads a file in two parts, and returns the path of the upload. */
+    /** Uploads a file in two parts, and returns the path of the upload, which is deleted after the test. */
     private String upload(String name, byte[] content) throws Exception {
         return upload(writer, name, content);
     }
@@ -640,6 +670,7 @@ class HttpApiIT {
         String announcement = "{'name':'%s','size':%d}".formatted(name, content.length);
         String path = "uploads/"
                 + writer.expect(200, "POST", "uploads", announcement).path("id").asText();
+        cluster.add(() -> writer.send("DELETE", path, "").body().close());
         int half = content.length / 2;
         assertThat(writer.send("PATCH", path, Arrays.copyOf(content, half)).statusCode())
                 .isEqualTo(204);
@@ -684,43 +715,5 @@ class HttpApiIT {
 
     private ApiClient as(String user) throws IOException {
         return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
-    }
-
-    private Path securityFile(String user) throws IOException {
-        return Files.move(
-                Files.writeString(
-                        directory.resolve("next"),
-                        """
-    users:
-      reader: {password: '%1$s', roles: [read]}
-      greedy: {password: '%1$s', roles: [read]}
-      writer: {password: '%1$s', roles: [write]}
-      %2$s: {password: '%1$s', roles: [read]}
-      root: {password: '%1$s', roles: [read, write, administer]}
-      idle: {password: '%1$s', roles: [none]}
-      no-read-world: {password: '%1$s', roles: [no-read-world]}
-      no-write-world: {password: '%1$s', roles: [no-write-world]}
-      no-read-history: {password: '%1$s', roles: [no-read-history]}
-      no-read-state: {password: '%1$s', roles: [no-read-state]}
-      no-administer: {password: '%1$s', roles: [no-administer]}
-    roles:
-      no-read-world: {permissions: [write-world, read-state, administer, read-history]}
-      no-write-world: {permissions: [read-world, read-state, administer, read-history]}
-      no-read-state: {permissions: [read-world, write-world, administer, read-history]}
-      no-read-history: {permissions: [read-world, write-world, read-state, administer]}
-      no-administer: {permissions: [read-world, write-world, read-state, read-history]}
-      administer:
-        permissions: [administer, read-state, read-history]
-        subscribe: [{topics: 'open/#', geofences: true}]
-      none: {permissions: [write-world]}
-      read: {permissions: [read-world], subscribe: [{topics: 'open/#'}], client-ids: ['${username}']}
-      write:
-        permissions: [write-world]
-        subscribe: [{topics: '#'}]
-        publish: [{topics: '#', about: anything}]
-    """
-                                .formatted(HASH, user)),
-                directory.resolve("security.yaml"),
-                StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -11,9 +11,6 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import io.hereabouts.cli.CommandResult;
-import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -72,17 +69,15 @@ class KnownFormatsIT {
     Path directory;
 
     private Cluster cluster;
-    private EmbeddedStack stack;
+    private Cluster.FullStack stack;
     private URI console;
     private ApiClient api;
 
     @BeforeEach
     void start() throws Exception {
         cluster = new Cluster(directory, 1);
-        stack = cluster.startStack(List.of());
-        stack.serve(cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), EmbeddedStack.health())));
-        stack.startTracker(cluster.meters);
-        console = stack.startConsole(cluster.meters).url();
+        stack = cluster.startFullStack(List.of());
+        console = stack.console().url();
         api = new ApiClient(console, "Content-Type", "application/json");
     }
 

@@ -8,12 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.OpsAddress;
-import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -22,9 +19,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -45,7 +40,6 @@ class LimitedLoginIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final String HASH = Passwords.cheapHash("secret");
     private static final String OWN = "van/alice/1";
 
     /** The foreign entity that requests name, and that an error may therefore repeat. */
@@ -65,7 +59,7 @@ class LimitedLoginIT {
                 publish: [{topics: 'notes/${username}'}]
                 subscribe: [{topics: ['fleet/${username}', warnings], geofences: true}]
                 permissions: [read-world, read-state, read-history]
-                readable: {entities: ['%2$s']}
+                readable: {entities: ['van/${username}/*']}
             """;
 
     private static final String RULES =
@@ -196,7 +190,7 @@ class LimitedLoginIT {
     Path directory;
 
     private Cluster cluster;
-    private EmbeddedStack stack;
+    private Cluster.FullStack stack;
     private URI console;
     private MqttTestClient gateway;
     private ApiClient admin;
@@ -205,17 +199,14 @@ class LimitedLoginIT {
     @BeforeEach
     void start() throws Exception {
         cluster = new Cluster(directory, 2);
-        Path security = limitAliceTo("van/${username}/*");
         cluster.applyRules(RULES);
-        stack = cluster.startStack(
+        stack = cluster.startFullStack(
                 List.of(
                         entity("depot/1", "depot", "POLYGON ((13.3 52.4, 13.5 52.4, 13.5 52.6, 13.3 52.6, 13.3 52.4))"),
                         entity(OWN, "van", "GEOMETRYCOLLECTION EMPTY"),
                         entity(NAMED, "van", "GEOMETRYCOLLECTION EMPTY")),
-                "security.file=" + security);
-        stack.serve(cluster.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health())));
-        stack.startTracker(cluster.meters);
-        console = stack.startConsole(cluster.meters).url();
+                cluster.secure(SECURITY));
+        console = stack.console().url();
         gateway = client("gateway", "admin").connect();
         admin = new ApiClient(console, "Authorization", HttpAuthenticator.basic("admin", "secret"));
         alice = new ApiClient(console, "Authorization", HttpAuthenticator.basic("alice", "secret"));
@@ -310,7 +301,7 @@ class LimitedLoginIT {
                         .asInt())
                 .isEqualTo(2));
 
-        limitAliceTo("van/alice/2");
+        cluster.secure(SECURITY.replace("van/${username}/*", "van/alice/2"));
         await().atMost(TIMEOUT).untilAsserted(() -> alice.expect(403, "GET", "state/van%2Falice%2F1", ""));
         MqttTestClient probe = client("probe", "alice").connect();
         await().until(() -> !probe.isConnected() || around(probe, OWN).refused());
@@ -322,9 +313,7 @@ class LimitedLoginIT {
 
     @Test
     void shouldShowOnlyOwnEntitiesOnThePageWithoutTheWorldModel() throws Exception {
-        Path file = directory.resolve("security.yaml");
-        writeSecurity(
-                Files.readString(file).replace("[read-world, read-state, read-history]", "[read-state, read-history]"));
+        cluster.secure(SECURITY.replace("[read-world, read-state, read-history]", "[read-state, read-history]"));
         await().untilAsserted(() -> alice.expect(403, "GET", "world", ""));
         report("van/rival/2", 13.42, "{'speed': 80}");
         awaitRecorded(3, 5);
@@ -353,8 +342,7 @@ class LimitedLoginIT {
 
     @Test
     void shouldShowThePastOnlyWithReadHistory() throws Exception {
-        writeSecurity(Files.readString(directory.resolve("security.yaml"))
-                .replace("[read-world, read-state, read-history]", "[read-state]"));
+        cluster.secure(SECURITY.replace("[read-world, read-state, read-history]", "[read-state]"));
         await().untilAsserted(() -> alice.expect(403, "GET", "world", ""));
 
         for (String path : List.of("state", "overview", "state/van%2Falice%2F1")) {
@@ -363,15 +351,6 @@ class LimitedLoginIT {
                             .toString())
                     .contains("read-history");
         }
-    }
-
-    private Path limitAliceTo(String pattern) throws Exception {
-        return writeSecurity(SECURITY.formatted(HASH, pattern));
-    }
-
-    private Path writeSecurity(String text) throws Exception {
-        Path written = Files.writeString(directory.resolve("new.yaml"), text);
-        return Files.move(written, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static PhysicalEntity entity(String id, String category, String wkt) {

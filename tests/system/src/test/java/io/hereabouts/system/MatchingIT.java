@@ -22,7 +22,7 @@ import io.hereabouts.testkit.oracle.Expected;
 import io.hereabouts.testkit.oracle.Oracle;
 import io.hereabouts.testkit.oracle.Published;
 import io.hereabouts.testkit.oracle.Subscribed;
-import java.nio.file.Path;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,11 +32,10 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the models of the papers spaPS and GeoBroker from MQTT client to MQTT client, across two edges. Each client
@@ -47,21 +46,17 @@ class MatchingIT {
 
     private static final SeededCity CITY = Cluster.CITY;
 
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
+
     private final Map<String, MqttTestClient> clients = new HashMap<>();
     private final List<Subscribed> subscriptions = new ArrayList<>();
 
     private TwoEdges edges;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        edges = new TwoEdges(directory);
-    }
-
-    @AfterEach
-    void stop() {
-        clients.values().forEach(MqttTestClient::close);
-
-        edges.close();
+    void getStack() {
+        edges = STACK.get();
     }
 
     @Test
@@ -72,7 +67,7 @@ class MatchingIT {
         for (int i = 0; i < descriptors.size(); i++) {
             String descriptor = DescriptorParser.onOneLine(descriptors.get(i));
             for (String client : List.of("only-" + i, "all")) {
-                String filter = client.equals("all") ? "traffic/speed" : "traffic/#";
+                String filter = edges.name(client.equals("all") ? "traffic/speed" : "traffic/#");
                 subscribe(
                         Subscribed.neighborhood(client, filter, "n" + i, parser.parse(descriptor), 1),
                         "neighborhood",
@@ -81,7 +76,7 @@ class MatchingIT {
         }
         List<Published> publications = new ArrayList<>();
         for (PhysicalEntity entity : CITY.entities()) {
-            for (String topic : List.of("traffic/speed", "traffic/count")) {
+            for (String topic : List.of(edges.name("traffic/speed"), edges.name("traffic/count"))) {
                 publications.add(new Published(
                         topic + " of " + entity.id(),
                         "publisher",
@@ -104,7 +99,7 @@ class MatchingIT {
             Circle geofence = circle(random);
             Location location = location(random);
             subscribe(
-                    Subscribed.fenced(client, "trail/#", "near", geofence, 1),
+                    Subscribed.fenced(client, edges.name("trail/#"), "near", geofence, 1),
                     "geofence",
                     GeofenceCodec.write(geofence));
             client(client).publish("hereabouts/location", AT_LEAST_ONCE, location.toString());
@@ -116,7 +111,7 @@ class MatchingIT {
         for (int i = 0; i < 400; i++) {
             Circle geofence = i % 2 == 0 ? circle(random) : null;
             publications.add(new Published(
-                    "report " + i, "publisher", "trail/mud", "sensor/" + i, 1, location(random), geofence));
+                    "report " + i, "publisher", edges.name("trail/mud"), "sensor/" + i, 1, location(random), geofence));
         }
 
         assertDelivered(publications, oracle);
@@ -133,7 +128,7 @@ class MatchingIT {
     /** Returns the client with this id. New clients connect to the two edges in turn. */
     private MqttTestClient client(String id) {
         Edge edge = clients.size() % 2 == 0 ? edges.east : edges.west;
-        return clients.computeIfAbsent(id, absent -> MqttTestClient.connected(edge.port(), id));
+        return clients.computeIfAbsent(id, absent -> edges.client(edge.port(), id));
     }
 
     private void subscribe(Subscribed subscription, String property, String value) {
@@ -149,9 +144,10 @@ class MatchingIT {
     }
 
     private void assertDelivered(List<Published> publications, Oracle oracle) {
+        String end = edges.name("end");
         List<Expected> expected = oracle.expect(publications);
         assertThat(expected).extracting(Expected::client).containsAll(clients.keySet());
-        clients.values().forEach(client -> client.subscribe("end", AT_LEAST_ONCE));
+        clients.values().forEach(client -> client.subscribe(end, AT_LEAST_ONCE));
         // Each partition ends with a marker, so no unexpected message can still be on its way after the markers.
         Collection<String> markers = publications.stream()
                 .map(publication -> Objects.requireNonNull(publication.entity()))
@@ -161,19 +157,19 @@ class MatchingIT {
                         (first, second) -> first))
                 .values();
 
-        try (MqttTestClient publisher = MqttTestClient.connected(edges.west.port(), "publisher")) {
+        try (MqttTestClient publisher = edges.client(edges.west.port(), "publisher")) {
             publications.stream()
                     .map(publication -> publisher.publishAsync(message(publication)))
                     .toList()
                     .forEach(ack -> assertThat(ack.join()).isEqualTo(Ack.SUCCESS));
-            markers.forEach(entity -> publisher.publish("end", AT_LEAST_ONCE, entity, "entity", entity));
+            markers.forEach(entity -> publisher.publish(end, AT_LEAST_ONCE, entity, "entity", entity));
         }
 
         await().until(() ->
                 clients.values().stream().allMatch(client -> client.payloads().containsAll(markers)));
         List<Expected> received = new ArrayList<>();
         clients.forEach((id, client) -> client.received().stream()
-                .filter(copy -> !copy.getTopic().toString().equals("end"))
+                .filter(copy -> !copy.getTopic().toString().equals(end))
                 .forEach(copy -> received.add(new Expected(
                         MqttPackets.payload(copy),
                         id,

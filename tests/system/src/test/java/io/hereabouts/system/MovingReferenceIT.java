@@ -7,117 +7,86 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.ops.OpsAddress;
-import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.security.HttpAuthenticator;
-import io.hereabouts.testkit.kafka.TestKafka;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests geofences and neighborhoods that follow a moving entity, and who may use them. The test writes the Kafka topic
- * {@code state} itself, in place of a tracker.
+ * {@code state} itself, in place of a tracker. Entities and positions stay in the shared stack, so each test has its
+ * own vehicles, gates, longitudes and topic names.
  */
-@SuppressWarnings("NullAway.Init")
 class MovingReferenceIT {
 
-    private static final String HASH = Passwords.cheapHash("secret");
     private static final String END = "end";
     /** A topic name for each way to follow a vehicle. */
     private static final List<String> FORMS = List.of("around", "near", "named-around", "named-near");
 
-    private final Started started = new Started();
-    private Path directory;
-    private Wiring wiring;
-    private KafkaProducer<byte[], byte[]> tracker;
-    private String stateTopic;
-    private int port;
-    private URI console;
+    /** A stack with a console, and a producer that takes the place of a tracker. */
+    private static final class WithoutTracker extends Cluster {
+
+        final EmbeddedStack stack;
+        final URI console;
+        final KafkaProducer<byte[], byte[]> tracker;
+
+        WithoutTracker(Path directory) throws Exception {
+            super(directory, 2);
+            try {
+                stack = startServedStack(List.of(), secure(security("reader, state")), "security.reload=100ms")
+                        .stack();
+                console = stack.startConsole(meters).url();
+                tracker = add(new KafkaProducer<>(kafka.producer("tracker")));
+                ApiClient root = new ApiClient(console, "Authorization", HttpAuthenticator.basic("root", "secret"));
+                await().untilAsserted(() -> assertThat(
+                                root.expect(200, "GET", "edges", "").findValuesAsText("state"))
+                        .containsExactly("ready"));
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<WithoutTracker> STACK = SharedStack.of(WithoutTracker::new);
+
+    private WithoutTracker cluster;
     private MqttTestClient publisher;
     private int clients;
     private int markers;
 
     @BeforeEach
-    void start(@TempDir Path temporary) throws Exception {
-        directory = temporary;
-        TestKafka kafka = started.add(TestKafka.shared());
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "data",
-                        directory.resolve("data").toString(),
-                        "kafka.bootstrap-servers",
-                        kafka.bootstrapServers(),
-                        "topics.prefix",
-                        kafka.prefix(),
-                        "topics.partitions",
-                        "2",
-                        "mqtt.port",
-                        "0",
-                        "console.port",
-                        "0",
-                        "security.file",
-                        writeSecurityFile("reader, state").toString(),
-                        "security.reload",
-                        "100ms"),
-                Map.of());
-        EmbeddedStack stack = started.add(EmbeddedStack.launch(settings, new SimpleMeterRegistry()));
-        stack.serve(started.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))));
-        wiring = stack.wiring();
-        port = stack.mqttPort();
-        console = URI.create("http://127.0.0.1:"
-                + stack.startConsole(new SimpleMeterRegistry()).port());
-        stateTopic = Settings.topics(settings).state();
-        tracker = started.add(
-                new KafkaProducer<>(KafkaConnection.to(kafka.bootstrapServers()).producer("tracker")));
+    void connectPublisher() {
+        cluster = STACK.get();
         publisher = client("root").connect();
-        await().untilAsserted(() -> assertThat(
-                        as("root").expect(200, "GET", "edges", "").findValuesAsText("state"))
-                .containsExactly("ready"));
     }
 
-    @AfterEach
-    void stop() {
-        started.close();
-    }
-
-    private Path writeSecurityFile(String rolesOfLeaver) throws IOException {
-        Path next = Files.writeString(
-                directory.resolve("next.yaml"),
-                """
+    private static String security(String rolesOfLeaver) {
+        return """
                 users:
                   root: {password: '%1$s', roles: [reader, state, world, admin]}
                   dispatcher: {password: '%1$s', roles: [reader, state]}
@@ -125,9 +94,9 @@ class MovingReferenceIT {
                   auditor: {password: '%1$s', roles: [world, admin]}
                   guest: {password: '%1$s', roles: [reader]}
                   partner: {password: '%1$s', roles: [partner]}
-                  leaver: {password: '%1$s', roles: [%2$s]}
+                  leaver: {password: '%1$s', roles: [ROLES]}
                 neighborhoods:
-                  granted: %3$s
+                  granted: GRANTED
                 roles:
                   reader: {subscribe: [{topics: '#', geofences: true}]}
                   partner: {subscribe: [{topics: '#', within: {neighborhoods: [granted]}, geofences: true}]}
@@ -135,17 +104,18 @@ class MovingReferenceIT {
                   world: {permissions: [read-world]}
                   admin: {permissions: [write-world, administer], publish: [{topics: '#', about: anything}]}
                 """
-                        .formatted(HASH, rolesOfLeaver, gatesNear("bus/3").replace('\n', ' ')));
-        return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
+                .replace("ROLES", rolesOfLeaver)
+                .replace("GRANTED", gatesNear("bus/3").replace('\n', ' '));
     }
 
     @Test
     void shouldSendTheRetainedMessagesThatAFollowedEntityApproaches() throws Exception {
+        String topic = cluster.name("works");
         for (int lon : List.of(1, 30)) {
             publisher
                     .blocking()
                     .publish(MqttPackets.message(
-                                    "works",
+                                    topic,
                                     AT_LEAST_ONCE,
                                     "at " + lon,
                                     "entity",
@@ -157,13 +127,13 @@ class MovingReferenceIT {
                             .build());
         }
         MqttTestClient subscriber = client("dispatcher").connect();
-        subscriber.subscribe("works", AT_LEAST_ONCE, "geofence", "AROUND (van/1, 500)");
+        subscriber.subscribe(topic, AT_LEAST_ONCE, "geofence", "AROUND (van/30, 500)");
 
-        report("van/1", 1.004, Duration.ZERO);
+        report("van/30", 1.004, Duration.ZERO);
         assertThat(next(subscriber)).isEqualTo("at 1");
-        report("van/1", 30, Duration.ZERO);
+        report("van/30", 30, Duration.ZERO);
         assertThat(next(subscriber)).isEqualTo("at 30");
-        report("van/1", 1, Duration.ZERO);
+        report("van/30", 1, Duration.ZERO);
         assertThat(next(subscriber)).isEqualTo("at 1");
         assertNothingReceived(subscriber, "works/1");
     }
@@ -253,13 +223,15 @@ class MovingReferenceIT {
     }
 
     @Test
+    @OwnStack("adds an edge and changes the rules")
     void shouldStillFollowAVehicleInASessionThatAnotherEdgeHasRestored() throws Exception {
-        followAndDisconnect(port, 7);
+        followAndDisconnect(cluster.stack.mqttPort(), 7);
         resumeAtNewEdge("other", 7);
     }
 
     @Test
     @Tag("slow")
+    @OwnStack("restarts an edge and changes the rules")
     void shouldStillFollowAVehicleAfterARestartOfTheEdge() throws Exception {
         try (Edge edge = launchEdge("restarted")) {
             followAndDisconnect(edge.port(), 8);
@@ -275,7 +247,7 @@ class MovingReferenceIT {
         put("gate/" + number, point(number));
         put("gate/" + (number + 20), point(number + 20));
         report(bus, number, Duration.ZERO);
-        wiring.applyRules("subscriptions: {escort: {geofence: '%s'}, gates: {neighborhood: %s}}"
+        cluster.applyRules("subscriptions: {escort: {geofence: '%s'}, gates: {neighborhood: %s}}"
                 .formatted(around, gatesNear(bus).replace('\n', ' ')));
         MqttTestClient client = persistent(edgePort).startSession(600);
         client.subscribe("around", AT_LEAST_ONCE, "geofence", around);
@@ -313,11 +285,11 @@ class MovingReferenceIT {
     }
 
     private Edge launchEdge(String id) throws Exception {
-        return Edge.launch(wiring.edge(EdgeId.of(id)), new SimpleMeterRegistry());
+        return Edge.launch(cluster.stack.wiring().edge(EdgeId.of(id)), new SimpleMeterRegistry());
     }
 
     private MqttTestClient persistent(int edgePort) {
-        return started.add(MqttTestClient.builder(edgePort, "persistent")
+        return cluster.add(MqttTestClient.builder(edgePort, "persistent")
                 .credentials("dispatcher", "secret")
                 .build());
     }
@@ -393,6 +365,7 @@ class MovingReferenceIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldEndTheSubscriptionsThatFollowAnEntityWhenReadStateIsWithdrawn() throws Exception {
         put("bus/5", "null");
         put("gate/5", point(5));
@@ -407,7 +380,7 @@ class MovingReferenceIT {
         MqttTestClient connected = client("leaver").connect();
         connected.subscribe("five", AT_LEAST_ONCE, "geofence", "AROUND (bus/5, 500)");
 
-        writeSecurityFile("reader");
+        cluster.secure(security("reader"));
 
         assertThat(connected.awaitDisconnect().getReasonString().orElseThrow().toString())
                 .contains("read-state");
@@ -448,7 +421,9 @@ class MovingReferenceIT {
                 .setGeofences(List.of())
                 .setSilent(List.of())
                 .build();
-        tracker.send(new ProducerRecord<>(stateTopic, entity.getBytes(StandardCharsets.UTF_8), Framing.encode(state)))
+        cluster.tracker
+                .send(new ProducerRecord<>(
+                        cluster.topics.state(), entity.getBytes(StandardCharsets.UTF_8), Framing.encode(state)))
                 .get();
     }
 
@@ -470,7 +445,7 @@ class MovingReferenceIT {
 
     /** Asserts that the subscriber has received nothing, once all earlier messages about the entity have arrived. */
     private void assertNothingReceived(MqttTestClient subscriber, String entity) throws InterruptedException {
-        String topic = END + "/" + ++markers;
+        String topic = cluster.name(END + "/" + ++markers);
         subscriber.subscribe(topic, AT_LEAST_ONCE);
         publish(topic, entity, 0, END);
         assertThat(next(subscriber)).isEqualTo(END);
@@ -495,18 +470,21 @@ class MovingReferenceIT {
     /** Returns the reason of the verdict for a message to the client that was created last. */
     private String explain(String user, String topic, String message) throws Exception {
         return as(user).expect(
-                        200, "POST", "explain", "{'client':'c%s','topic':'%s',%s}".formatted(clients, topic, message))
+                        200,
+                        "POST",
+                        "explain",
+                        "{'client':'%s','topic':'%s',%s}".formatted(cluster.name("c" + clients), topic, message))
                 .at("/verdict/reason")
                 .asText();
     }
 
     private MqttTestClient client(String user) {
-        return started.add(MqttTestClient.builder(port, "c" + ++clients)
+        return cluster.add(MqttTestClient.builder(cluster.stack.mqttPort(), cluster.name("c" + ++clients))
                 .credentials(user, "secret")
                 .build());
     }
 
     private ApiClient as(String user) throws IOException {
-        return new ApiClient(console, "Authorization", HttpAuthenticator.basic(user, "secret"));
+        return new ApiClient(cluster.console, "Authorization", HttpAuthenticator.basic(user, "secret"));
     }
 }

@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.runtime.ops.OpsEndpoint;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
@@ -25,6 +23,7 @@ import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Jvm;
 import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -47,18 +46,38 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code hereabouts source URL} as a process between a real broker and an edge. */
 class MqttSourceIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int PARTITIONS = 2;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String EMPTY_PROPERTY = "\46\0\0\0\0";
+
+    /** The stack with default settings into which most tests copy. Each test starts its own broker. */
+    private static final class Destination extends Cluster {
+
+        final EmbeddedStack stack;
+
+        Destination(Path directory) throws Exception {
+            super(directory, PARTITIONS);
+            try {
+                stack = startStack(List.of());
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<Destination> STACK = SharedStack.of(Destination::new);
 
     @TempDir
     private Path directory;
@@ -66,13 +85,19 @@ class MqttSourceIT {
     private Cluster cluster;
 
     @BeforeEach
-    void createTopics() throws Exception {
-        cluster = new Cluster(directory);
+    void useSharedCluster() {
+        cluster = STACK.get();
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
+    /** Replaces the shared cluster by an empty one, for a test that needs other settings or other components. */
+    private void useOwnCluster() throws Exception {
+        cluster = cluster.add(
+                new Cluster(Files.createDirectory(cluster.directory.resolve(cluster.name("own"))), PARTITIONS));
+    }
+
+    /** Returns a topic name or topic filter that no other test uses. */
+    private String topic(String levels) {
+        return cluster.name("copied/" + levels);
     }
 
     @Test
@@ -104,6 +129,7 @@ class MqttSourceIT {
 
     /** Kills the source, and later its edge, each while the source has messages that the edge has not answered. */
     private void copyThroughKills(List<JsonNode> feed) throws Exception {
+        useOwnCluster();
         EmbeddedStack stack = cluster.startStack(List.of(), "rules.file=../../docs/examples/devices.yaml");
         stack.startTracker(cluster.meters);
         ApiClient api = new ApiClient(stack.startConsole(cluster.meters).url(), "Accept", "*/*");
@@ -177,6 +203,7 @@ class MqttSourceIT {
 
     @Test
     void shouldKeepPropertiesAndRetainAndSkipWhatTheEdgeRefuses() throws Exception {
+        useOwnCluster();
         EmbeddedStack stack = cluster.startStack(List.of(), "mqtt.max-packet=20000");
         MqttTestClient subscriber = subscriber(stack, "a/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
@@ -228,17 +255,17 @@ class MqttSourceIT {
 
     @Test
     void shouldLeaveABacklogThatExceedsItsHeapAtTheBroker() throws Exception {
-        FaultProxy edge = cluster.add(
-                FaultProxy.to("127.0.0.1", cluster.startStack(List.of()).mqttPort()));
+        FaultProxy edge =
+                cluster.add(FaultProxy.to("127.0.0.1", STACK.get().stack.mqttPort()));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
-        ChildProcess source = trusting(mosquitto, "a", edge.port());
+        ChildProcess source = trusting(mosquitto, topic("a"), edge.port());
         String megabyte = "x".repeat(1_000_000);
 
         edge.blackhole();
         for (int i = 0; i < 300; i++) {
             // The edge refuses this location, which spares Kafka the payloads.
-            device.publish("a", AT_LEAST_ONCE, megabyte, "location", "nowhere");
+            device.publish(topic("a"), AT_LEAST_ONCE, megabyte, "location", "nowhere");
         }
         edge.restore();
 
@@ -247,6 +274,7 @@ class MqttSourceIT {
 
     @Test
     void shouldGoOnWithoutRetainIfTheEdgesRetainedMemoryIsFull() throws Exception {
+        useOwnCluster();
         EmbeddedStack stack = cluster.startStack(List.of(), "edge.retained-bytes=1000000");
         MqttTestClient subscriber = subscriber(stack, "a/#");
         subscriber.blocking().publish(retained("filler", "x".repeat(600_000)));
@@ -268,6 +296,7 @@ class MqttSourceIT {
 
     @Test
     void shouldRetryAfterATemporaryRefusalAndKeepRetain() throws Exception {
+        useOwnCluster();
         cluster.startRouter();
         int edge = cluster.startEdge("edge").port();
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
@@ -295,6 +324,7 @@ class MqttSourceIT {
 
     @Test
     void shouldNotLetADeviceSpeakForAnotherEntity() throws Exception {
+        useOwnCluster();
         EmbeddedStack stack = cluster.startStack(List.of(), "mqtt.property-prefix=h-");
         MqttTestClient subscriber = subscriber(stack, "gps/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
@@ -319,10 +349,10 @@ class MqttSourceIT {
 
     @Test
     void shouldSkipPoisonMessagesAndCopyTheNextOneAlsoAfterARestart() throws Exception {
-        EmbeddedStack stack = cluster.startStack(List.of());
-        MqttTestClient subscriber = subscriber(stack, "a/#");
+        EmbeddedStack stack = STACK.get().stack;
+        MqttTestClient subscriber = subscriber(stack, topic("a/#"));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
+        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, topic("a/#"), stack.mqttPort())
                 .awaitReady();
         List<byte[]> poison = List.of(
                 rawPublish("\10\0\7reply/#", "x"),
@@ -335,7 +365,7 @@ class MqttSourceIT {
         publishRaw(mosquitto, List.of(rawPublish("", "first")));
         await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("first"));
         awaitMetric(source, "hereabouts_source_refused_total", poison.size());
-        assertThat(source.output()).contains("Skipped a message on a/1", "reply/#");
+        assertThat(source.output()).contains("Skipped a message on " + topic("a/1"), "reply/#");
 
         // Now the broker sends the messages directly behind its CONNACK.
         source.terminate(TIMEOUT);
@@ -349,11 +379,11 @@ class MqttSourceIT {
 
     @Test
     void shouldSurviveMessagesThatTakeMoreMemoryThanBytes() throws Exception {
-        FaultProxy edge = cluster.add(
-                FaultProxy.to("127.0.0.1", cluster.startStack(List.of()).mqttPort()));
+        FaultProxy edge =
+                cluster.add(FaultProxy.to("127.0.0.1", STACK.get().stack.mqttPort()));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source =
-                source("mqtt://127.0.0.1:" + mosquitto.port, "a/#", edge.port()).awaitReady();
+        ChildProcess source = source("mqtt://127.0.0.1:" + mosquitto.port, topic("a/#"), edge.port())
+                .awaitReady();
 
         publishRaw(mosquitto, List.of(rawPublish(EMPTY_PROPERTY.repeat(4_000_000), "x")));
         awaitMetric(source, "hereabouts_source_refused_total", 1);
@@ -374,9 +404,9 @@ class MqttSourceIT {
 
     @Test
     void shouldSkipAHugeMessageWithMqtt311() throws Exception {
-        EmbeddedStack stack = cluster.startStack(List.of());
+        EmbeddedStack stack = STACK.get().stack;
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
-        ChildProcess source = cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "a/#", stack.mqttPort())
+        ChildProcess source = cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, topic("a/#"), stack.mqttPort())
                         .arguments("--mqtt311")
                         .start())
                 .awaitReady();
@@ -387,9 +417,10 @@ class MqttSourceIT {
         awaitMetric(source, "hereabouts_source_refused_total", 1);
     }
 
-    /** Encodes a PUBLISH of QoS 1 on {@code a/1}. Each character of the arguments is one byte. */
-    private static byte[] rawPublish(String properties, String payload) {
-        return ("\62" + withLength("\0\3a/1\0\1" + withLength(properties) + payload)).getBytes(ISO_8859_1);
+    /** Encodes a PUBLISH of QoS 1 on the test's topic {@code a/1}. Each character of the arguments is one byte. */
+    private byte[] rawPublish(String properties, String payload) {
+        return ("\62" + withLength("\0" + withLength(topic("a/1")) + "\0\1" + withLength(properties) + payload))
+                .getBytes(ISO_8859_1);
     }
 
     private static String withLength(String bytes) {
@@ -419,27 +450,27 @@ class MqttSourceIT {
 
     @Test
     void shouldCopyOnceWhenTopicFiltersOverlap() throws Exception {
-        EmbeddedStack stack = cluster.startStack(List.of());
-        MqttTestClient subscriber = subscriber(stack, "#");
+        EmbeddedStack stack = STACK.get().stack;
+        MqttTestClient subscriber = subscriber(stack, topic("#"));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
-        device.blocking().publish(retained("a/b", "retained"));
+        device.blocking().publish(retained(topic("a/b"), "retained"));
         String url = "mqtt://127.0.0.1:" + mosquitto.port;
-        ChildProcess source = cluster.add(command(url, "a/#", stack.mqttPort())
-                        .arguments("-t", "+/b", "-t", "a/b", "-t", "a/#")
+        ChildProcess source = cluster.add(command(url, topic("a/#"), stack.mqttPort())
+                        .arguments("-t", topic("+/b"), "-t", topic("a/b"), "-t", topic("a/#"))
                         .start())
                 .awaitReady();
         List<String> topics = List.of("a/b", "a/b", "a/c", "c/b");
 
-        topics.forEach(topic -> device.publish(topic, AT_LEAST_ONCE, topic));
+        topics.forEach(levels -> device.publish(topic(levels), AT_LEAST_ONCE, levels));
         awaitMetric(source, "hereabouts_source_published_total", 5);
         source.terminate(TIMEOUT);
-        topics.forEach(topic -> device.publish(topic, AT_LEAST_ONCE, topic));
-        cluster.add(command(url, "a/b", stack.mqttPort())
-                        .arguments("-t", "a/#", "-t", "+/b")
+        topics.forEach(levels -> device.publish(topic(levels), AT_LEAST_ONCE, levels));
+        cluster.add(command(url, topic("a/b"), stack.mqttPort())
+                        .arguments("-t", topic("a/#"), "-t", topic("+/b"))
                         .start())
                 .awaitReady();
-        device.publish("a/c", AT_LEAST_ONCE, "last");
+        device.publish(topic("a/c"), AT_LEAST_ONCE, "last");
 
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscriber.payloads())
                 .containsExactlyInAnyOrder("retained", "a/b", "a/b", "a/c", "c/b", "a/b", "a/b", "a/c", "c/b", "last"));
@@ -454,9 +485,10 @@ class MqttSourceIT {
                 silence: {plugs: {topic: 'tele/#', after: 1}}
                 alarms: {offline: {topic: 'tele/+/LWT', raise: "text == 'Offline'"}}
                 """);
-        EmbeddedStack stack = cluster.startStack(List.of(), "rules.file=" + rules);
+        useOwnCluster();
+        EmbeddedStack stack =
+                cluster.startServedStack(List.of(), "rules.file=" + rules).stack();
         stack.startTracker(cluster.meters);
-        stack.serve(cluster.add(OpsEndpoint.open(Settings.opsAddress(cluster.settings()), EmbeddedStack.health())));
         MqttTestClient events = subscriber(stack, "$hereabouts/events/#");
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         cluster.add(command("mqtt://127.0.0.1:" + mosquitto.port, "tele/#", stack.mqttPort())
@@ -484,7 +516,7 @@ class MqttSourceIT {
         ChildProcess source = source(
                 "mqtt://127.0.0.1:" + broker.getLocalPort(),
                 "#",
-                cluster.startEdge("edge").port());
+                STACK.get().stack.mqttPort());
 
         // A CONNACK with the reason code 0x87, and a Reason String that has a line break and an escape.
         Socket connection = cluster.add(broker.accept());
@@ -497,26 +529,26 @@ class MqttSourceIT {
 
     @Test
     void shouldFallBackToMqtt311AndSurviveOutagesOfTheBroker() throws Exception {
-        EmbeddedStack stack = cluster.startStack(List.of());
-        MqttTestClient subscriber = subscriber(stack, "a/#");
+        EmbeddedStack stack = STACK.get().stack;
+        MqttTestClient subscriber = subscriber(stack, topic("a/#"));
         MosquittoBroker mosquitto = cluster.add(new MosquittoBroker(directory));
         FaultProxy network = cluster.add(FaultProxy.to("127.0.0.1", withoutMqtt5(mosquitto.port)));
         MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "device"));
-        device.blocking().publish(retained("a/old", "old"));
-        ChildProcess source = source("mqtt://127.0.0.1:" + network.port(), "a/#", stack.mqttPort())
+        device.blocking().publish(retained(topic("a/old"), "old"));
+        ChildProcess source = source("mqtt://127.0.0.1:" + network.port(), topic("a/#"), stack.mqttPort())
                 .awaitReady();
         assertThat(source.output()).contains("with MQTT 3.1.1");
         awaitMetric(source, "hereabouts_source_published_total", 1);
 
         network.cut();
         awaitReadiness(source, 503);
-        device.publish("a/1", AT_LEAST_ONCE, "queued");
+        device.publish(topic("a/1"), AT_LEAST_ONCE, "queued");
         network.restore();
         awaitReadiness(source, 200);
         mosquitto.restart();
         awaitMetric(source, "hereabouts_source_sessions_lost_total", 1);
         awaitReadiness(source, 200);
-        cluster.add(MqttTestClient.connected(mosquitto.port, "device")).publish("a/1", AT_LEAST_ONCE, "last");
+        cluster.add(MqttTestClient.connected(mosquitto.port, "device")).publish(topic("a/1"), AT_LEAST_ONCE, "last");
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("old", "queued", "last"));
@@ -557,8 +589,8 @@ class MqttSourceIT {
 
     @Test
     void shouldLogInOverTlsWithBothVersions() throws Exception {
-        EmbeddedStack stack = cluster.startStack(List.of());
-        MqttTestClient subscriber = subscriber(stack, "#");
+        EmbeddedStack stack = STACK.get().stack;
+        MqttTestClient subscriber = subscriber(stack, topic("#"));
         EdgeKeystore tls = EdgeKeystore.make(directory);
         Path passwords = directory.resolve("passwords");
         Command.run(List.of("mosquitto_passwd", "-c", "-b", passwords.toString(), "ann", "secret"))
@@ -576,7 +608,7 @@ class MqttSourceIT {
 
         // The first option changes nothing, so that source uses MQTT 5.
         for (String option : List.of("--keepalive=30", "--mqtt311")) {
-            Jvm source = command("mqtts://127.0.0.1:" + port, "t" + option, stack.mqttPort())
+            Jvm source = command("mqtts://127.0.0.1:" + port, topic(option), stack.mqttPort())
                     .arguments(option, "--source-username=ann", "--source-cafile=" + tls.certificate())
                     .arguments("--source-cert=" + tls.certificate(), "--source-key=" + tls.key());
             ChildProcess refused = cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "wrong"))
@@ -587,17 +619,18 @@ class MqttSourceIT {
             cluster.add(source.environment(Map.of("HEREABOUTS_SOURCE_PASSWORD", "secret"))
                             .start())
                     .awaitReady();
-            device.publish("t" + option, AT_LEAST_ONCE, option);
+            device.publish(topic(option), AT_LEAST_ONCE, option);
             await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains(option));
         }
     }
 
     @Test
     void shouldCopyAnotherSystemOverWebSocketButNotItsOwn() throws Exception {
+        useOwnCluster();
         EmbeddedStack stack = cluster.startStack(List.of());
         MqttTestClient subscriber = subscriber(stack, "a/#");
         int port = Ports.free();
-        EmbeddedStack other = cluster.add(new Cluster(Files.createDirectory(directory.resolve("other"))))
+        EmbeddedStack other = cluster.add(new Cluster(Files.createDirectory(cluster.directory.resolve("other")), 1))
                 .startStack(List.of(), "mqtt.listeners=tcp,websocket", "mqtt.websocket.port=" + port);
         source("ws://127.0.0.1:" + port, "a/#", stack.mqttPort()).awaitReady();
 

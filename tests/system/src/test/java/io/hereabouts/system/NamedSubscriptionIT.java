@@ -6,18 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.unsuback.Mqtt5UnsubAckReasonCode;
 import io.hereabouts.bridge.Edge;
-import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -27,7 +24,8 @@ import io.hereabouts.testkit.process.Background;
 import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.ParentProcess;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,16 +34,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,10 +59,7 @@ class NamedSubscriptionIT {
     private static final String IN_FRANKFURT = "{geofence: 'CIRCLE (8.66 50.11, 1000)'}";
     private static final String IN_ZONES = "{neighborhood: " + TwoEdges.neighborhood() + "}";
 
-    @TempDir
-    Path directory;
-
-    private final Map<String, String> names = new HashMap<>(Map.of(
+    private static final Map<String, String> DEFINITIONS = Map.of(
             "paris",
             IN_PARIS,
             "zones",
@@ -80,62 +73,63 @@ class NamedSubscriptionIT {
             "depot",
             "{geofence: 'CIRCLE (2.36 48.88, 1000)', detect: 'enter,inside,exit'}",
             "fast",
-            "{content-filter: 'payload.speed > 50'}"));
-    private FieldStack stack;
-    private RulesStore store;
-    private RulesMonitor monitor;
+            "{content-filter: 'payload.speed > 50'}");
+
+    @RegisterExtension
+    static final SharedStack<RulesStack> STACK = SharedStack.of(RulesStack::new);
+
+    private final Map<String, String> names = new HashMap<>(DEFINITIONS);
+    private RulesStack stack;
     private Edge open;
     private Edge secured;
     private MqttTestClient publisher;
 
     @BeforeEach
-    void start() throws Exception {
-        stack = new FieldStack(directory);
-        store = stack.kafka.add(new RulesStore(stack.kafka.kafka, stack.kafka.topics));
-        monitor = stack.kafka.add(new RulesMonitor(stack.kafka.kafka, stack.kafka.topics, Duration.ofMinutes(1)));
-        storeRules();
-        Path security = writeSecurityFile("read-state");
-        open = edge("open");
-        secured = edge("secured", "security.file=" + security);
-        publisher = stack.kafka.add(MqttTestClient.connected(stack.kafka.west.port(), "publisher"));
-    }
-
-    @AfterEach
-    void stop() {
-        stack.close();
+    void restoreRulesAndConnect() throws IOException {
+        stack = STACK.get();
+        stack.storeRules(names);
+        open = stack.open;
+        secured = stack.secured;
+        publisher = stack.client(stack.west.port(), "publisher");
     }
 
     @Test
     void shouldSendEachEventToMosquittoSubAsAMessageOfItsOwn() {
-        var all = mosquitto("all", IN + "depot/#", 3);
-        var any = mosquitto("any", IN + "depot/+/bus/+", 3);
-        var exits = mosquitto("exits", IN + "depot/exit/bus/#", 1);
+        String buses = stack.name("bus");
+        String bus = buses + "/7";
+        var all = mosquitto(stack.name("all"), IN + "depot/#", 3);
+        var any = mosquitto(stack.name("any"), IN + "depot/+/" + buses + "/+", 3);
+        var exits = mosquitto(stack.name("exits"), IN + "depot/exit/" + buses + "/#", 1);
 
-        publish("bus/7", "here", PARIS);
-        publish("bus/7", "away", FRANKFURT);
+        publish(bus, "here", PARIS);
+        publish(bus, "away", FRANKFURT);
 
         assertThat(all.join())
                 .isEqualTo(any.join())
                 .containsExactly(
-                        IN + "depot/enter/bus/7=here", IN + "depot/inside/bus/7=here", IN + "depot/exit/bus/7=away");
-        assertThat(exits.join()).containsExactly(IN + "depot/exit/bus/7=away");
+                        IN + "depot/enter/" + bus + "=here",
+                        IN + "depot/inside/" + bus + "=here",
+                        IN + "depot/exit/" + bus + "=away");
+        assertThat(exits.join()).containsExactly(IN + "depot/exit/" + bus + "=away");
     }
 
     @Test
     void shouldSendRetainedMessagesWithThePrefix() {
+        String state = stack.name("state");
         publisher
                 .blocking()
-                .publish(MqttPackets.message("state/1", QOS_1, "on", "entity", TwoEdges.neighbor())
+                .publish(MqttPackets.message(state + "/1", QOS_1, "on", "entity", TwoEdges.neighbor())
                         .extend()
                         .retain(true)
                         .build());
 
-        assertThat(run("mosquitto_sub", "-t", IN + "zones/state/#", "-C", "1", "-W", "30", "-F", "%r %t %p")
+        assertThat(run("mosquitto_sub", "-t", IN + "zones/" + state + "/#", "-C", "1", "-W", "30", "-F", "%r %t %p")
                         .strip())
-                .isEqualTo("1 " + IN + "zones/state/1 on");
+                .isEqualTo("1 " + IN + "zones/" + state + "/1 on");
     }
 
     @Test
+    @OwnStack("subscribes to all topic names")
     void shouldDeliverTheTrackersEventsInEveryWayToSubscribe() throws Exception {
         int port = open.port();
         String all = TrackerTopics.EVENTS + "#";
@@ -152,13 +146,13 @@ class NamedSubscriptionIT {
                 stack.subscriber(secured.port(), TrackerTopics.EVENTS + "open/#"),
                 stack.subscriber(field.port(), "$hereabouts/#"));
         await().atMost(FieldStack.TIMEOUT)
-                .until(() -> !stack.kafka.east.subscriptions("$field/events").isEmpty());
+                .until(() -> !stack.east.subscriptions(stack.relayId("events")).isEmpty());
         MqttTestClient everythingElse = stack.subscriber(port, "#");
         var named = mosquitto("named", IN + "paris/" + all, 1);
         String topic = TrackerTopics.EVENTS + "open/enter/site/12";
         String payload = "{\"event\":\"enter\"}";
 
-        try (var tracker = new KafkaPublications(stack.kafka.kafka, stack.kafka.topics)) {
+        try (var tracker = new KafkaPublications(stack.kafka, stack.topics)) {
             for (String each : List.of(TrackerTopics.FORGET, TrackerTopics.ERASE, topic, "end")) {
                 assertThat(tracker.publish("tracker", each, payload, TwoEdges.neighbor(), new Location(2.36, 48.88))
                                 .join())
@@ -208,12 +202,13 @@ class NamedSubscriptionIT {
 
     @Test
     void shouldKeepNamedAndPlainSubscriptionsApart() {
+        String topic = stack.name("apart");
         MqttTestClient client = stack.subscriber(open.port(), "hereabouts/#");
-        List.of("apart", IN + "paris/apart", IN + "zones/apart").forEach(filter -> client.subscribe(filter, QOS_1));
-        publish("apart", "1", PARIS);
-        awaitReceived(client, "apart=1", IN + "paris/apart=1", IN + "zones/apart=1");
+        List.of(topic, IN + "paris/" + topic, IN + "zones/" + topic).forEach(filter -> client.subscribe(filter, QOS_1));
+        publish(topic, "1", PARIS);
+        awaitReceived(client, topic + "=1", IN + "paris/" + topic + "=1", IN + "zones/" + topic + "=1");
 
-        for (String filter : List.of("apart", IN + "paris/apart")) {
+        for (String filter : List.of(topic, IN + "paris/" + topic)) {
             assertThat(client.blocking()
                             .unsubscribeWith()
                             .topicFilter(filter)
@@ -221,20 +216,21 @@ class NamedSubscriptionIT {
                             .getReasonCodes())
                     .containsExactly(Mqtt5UnsubAckReasonCode.SUCCESS);
         }
-        publish("apart", "2", PARIS);
-        publish("apart", "3", PARIS);
+        publish(topic, "2", PARIS);
+        publish(topic, "3", PARIS);
 
-        awaitReceived(client, IN + "zones/apart=2", IN + "zones/apart=3");
+        awaitReceived(client, IN + "zones/" + topic + "=2", IN + "zones/" + topic + "=3");
     }
 
     @Test
     void shouldShareAmongAGroup() {
-        MqttTestClient one = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
-        MqttTestClient other = stack.subscriber(open.port(), "$share/g/" + IN + "paris/shared");
+        String topic = stack.name("shared");
+        MqttTestClient one = stack.subscriber(open.port(), "$share/g/" + IN + "paris/" + topic);
+        MqttTestClient other = stack.subscriber(open.port(), "$share/g/" + IN + "paris/" + topic);
         List<String> buses = FieldStack.numbered("bus/", 40);
 
-        publish("shared", "outside", FRANKFURT);
-        buses.forEach(bus -> publisher.publish("shared", QOS_1, bus, "entity", bus, "location", PARIS));
+        publish(topic, "outside", FRANKFURT);
+        buses.forEach(bus -> publisher.publish(topic, QOS_1, bus, "entity", bus, "location", PARIS));
 
         await().untilAsserted(() -> assertThat(List.of(one, other))
                 .flatMap(MqttTestClient::payloads)
@@ -242,62 +238,70 @@ class NamedSubscriptionIT {
         assertThat(List.of(one, other)).allSatisfy(member -> assertThat(member.received())
                 .allSatisfy(MqttPackets::assertDocumented)
                 .map(each -> each.getTopic().toString())
-                .containsOnly(IN + "paris/shared"));
+                .containsOnly(IN + "paris/" + topic));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldSendAPlainMessageOnceForANameThatMatchesAllTopics(int qos) {
-        MqttTestClient client = stack.subscriber(open.port(), "once");
+        String topic = stack.name("once");
+        String last = stack.name("last");
+        MqttTestClient client = stack.subscriber(open.port(), topic);
         client.subscribe(IN + "fast/#", QOS_1);
 
-        client.publish("once", MqttPackets.qos(qos), SPEED_60);
-        await().atMost(FieldStack.TIMEOUT).until(() -> client.received().size() >= 2);
+        client.publish(topic, MqttPackets.qos(qos), SPEED_60);
+        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(client.received())
+                .filteredOn(each -> each.getTopic().toString().endsWith(topic))
+                .hasSizeGreaterThanOrEqualTo(2));
         // This message follows any duplicate of the first, because both have the same publisher.
-        client.publish("last", QOS_1, SPEED_60);
+        client.publish(last, QOS_1, SPEED_60);
 
         await().until(() -> client.received().stream()
-                .anyMatch(each -> each.getTopic().toString().endsWith("/last")));
+                .anyMatch(each -> each.getTopic().toString().endsWith(last)));
         assertThat(client.received())
                 .map(each -> each.getTopic().toString())
-                .filteredOn(topic -> topic.endsWith("once"))
-                .containsExactlyInAnyOrder("once", IN + "fast/once");
+                .filteredOn(each -> each.endsWith(topic))
+                .containsExactlyInAnyOrder(topic, IN + "fast/" + topic);
     }
 
     @Test
     void shouldFilterPlainMessagesByContent() {
-        run("mosquitto_pub", "-t", "plain/0", "-r", "-m", SPEED_60);
-        assertThat(run("mosquitto_sub", "-t", IN + "fast/plain/#", "-C", "1", "-W", "30", "-F", "%r %t"))
-                .isEqualToIgnoringNewLines("1 " + IN + "fast/plain/0");
-        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/plain/1");
-        client.subscribe("plain/1", QOS_1);
+        String topic = stack.name("plain");
+        run("mosquitto_pub", "-t", topic + "/0", "-r", "-m", SPEED_60);
+        assertThat(run("mosquitto_sub", "-t", IN + "fast/" + topic + "/#", "-C", "1", "-W", "30", "-F", "%r %t"))
+                .isEqualToIgnoringNewLines("1 " + IN + "fast/" + topic + "/0");
+        MqttTestClient client = stack.subscriber(open.port(), IN + "fast/" + topic + "/1");
+        client.subscribe(topic + "/1", QOS_1);
 
-        client.publish("plain/1", QOS_1, "slow");
-        client.publish("plain/1", QOS_1, SPEED_60);
+        client.publish(topic + "/1", QOS_1, "slow");
+        client.publish(topic + "/1", QOS_1, SPEED_60);
 
-        awaitReceived(client, "plain/1=slow", "plain/1=" + SPEED_60, IN + "fast/plain/1=" + SPEED_60);
+        awaitReceived(client, topic + "/1=slow", topic + "/1=" + SPEED_60, IN + "fast/" + topic + "/1=" + SPEED_60);
     }
 
     @Test
     void shouldFollowANameThatBecomesAContentFilterAndCeasesToBeOne() throws IOException {
+        String end = stack.name("end");
+        String topic = stack.name("turn");
         define("turning", IN_PARIS);
         MqttTestClient client = stack.client(open.port(), "turning");
-        await().until(() -> FieldStack.subscribe(client, IN + "turning/turn").code() == 1);
-        client.subscribe("end", QOS_1);
+        await().until(() ->
+                FieldStack.subscribe(client, IN + "turning/" + topic).code() == 1);
+        client.subscribe(end, QOS_1);
 
         define("turning", "{content-filter: 'payload.speed > 50'}");
         await().until(() -> {
-            client.publish("turn", QOS_1, SPEED_60);
+            client.publish(topic, QOS_1, SPEED_60);
             return !client.received().isEmpty();
         });
-        assertThat(client.received()).map(each -> each.getTopic().toString()).containsOnly(IN + "turning/turn");
+        assertThat(client.received()).map(each -> each.getTopic().toString()).containsOnly(IN + "turning/" + topic);
 
         define("turning", IN_FRANKFURT);
-        awaitServed(open, "turning", NamedSubscriptionIT::isInFrankfurt);
+        awaitServed(open, stack.name("turning"), NamedSubscriptionIT::isInFrankfurt);
         await().untilAsserted(() -> {
             client.received().clear();
-            client.publish("turn", QOS_1, SPEED_60);
-            client.publish("end", QOS_1, "end");
+            client.publish(topic, QOS_1, SPEED_60);
+            client.publish(end, QOS_1, "end");
             await().until(() -> client.payloads().contains("end"));
             assertThat(client.payloads()).containsExactly("end");
         });
@@ -346,41 +350,45 @@ class NamedSubscriptionIT {
 
     @Test
     void shouldFollowTheFile() throws Exception {
+        String id = stack.name("following");
+        String topic = stack.name("follow");
+        String end = stack.name("end");
         MqttTestClient client = stack.client(open.port(), "following");
-        client.subscribe(IN + "changing/follow", QOS_1);
-        client.subscribe("$share/g/" + IN + "changing/follow", QOS_1);
-        client.subscribe("end", QOS_1);
+        client.subscribe(IN + "changing/" + topic, QOS_1);
+        client.subscribe("$share/g/" + IN + "changing/" + topic, QOS_1);
+        client.subscribe(end, QOS_1);
 
         define("changing", IN_FRANKFURT);
-        awaitServed(open, "following", NamedSubscriptionIT::isInFrankfurt);
-        publish("follow", "1", PARIS);
-        publish("follow", "2", FRANKFURT);
-        awaitReceived(client, IN + "changing/follow=2", IN + "changing/follow=2");
+        awaitServed(open, id, NamedSubscriptionIT::isInFrankfurt);
+        publish(topic, "1", PARIS);
+        publish(topic, "2", FRANKFURT);
+        awaitReceived(client, IN + "changing/" + topic + "=2", IN + "changing/" + topic + "=2");
 
         names.remove("changing");
-        storeRules();
-        awaitServed(open, "following", Constraint::isSuspended);
-        publish("follow", "3", FRANKFURT);
-        publish("end", "", FRANKFURT);
-        awaitReceived(client, "end=");
+        stack.storeRules(names);
+        awaitServed(open, id, Constraint::isSuspended);
+        publish(topic, "3", FRANKFURT);
+        publish(end, "", FRANKFURT);
+        awaitReceived(client, end + "=");
         try (OpsEndpoint endpoint = OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of()))) {
             open.serve(endpoint);
             assertThat(new Http(endpoint.port())
-                            .get("/clients?id=following&topic=follow")
+                            .get("/clients?id=" + id + "&topic=" + topic)
                             .body())
-                    .contains(IN + "changing/follow, suspended");
+                    .contains(IN + "changing/" + topic + ", suspended");
         }
 
         define("changing", IN_ZONES);
-        awaitServed(open, "following", each -> !each.isSuspended());
-        publish("follow", "4", PARIS);
-        awaitReceived(client, IN + "changing/follow=4", IN + "changing/follow=4");
+        awaitServed(open, id, each -> !each.isSuspended());
+        publish(topic, "4", PARIS);
+        awaitReceived(client, IN + "changing/" + topic + "=4", IN + "changing/" + topic + "=4");
 
         define("changing", "{geofence: 'ENTITY (unknown)'}");
-        awaitServed(open, "following", Constraint::isSuspended);
+        awaitServed(open, id, Constraint::isSuspended);
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldGiveEachClientItsOwnNeighborhoodAlsoAfterAChangeAndAMove() throws Exception {
         define("mine", besideZone("{clientid}"));
         String center = numberOf(TwoEdges.CITY.centralZone());
@@ -397,7 +405,8 @@ class NamedSubscriptionIT {
         assertThat(ofCenter.join()).containsExactly(IN + "mine/own=neighbor");
         define("mine", "{neighborhood: " + beside("{clientid}") + ", content-filter: 'payload.speed > 50'}");
         awaitServed(open, neighbor, each -> each.contentFilter() != null);
-        MqttTestClient after = stack.add(MqttTestClient.create(edge("other").port(), neighbor));
+        MqttTestClient after =
+                stack.add(MqttTestClient.create(stack.launchEdge("other").port(), neighbor));
         assertThat(after.resumeSession(600)).isTrue();
         publisher.publish("own", QOS_1, "slow", "entity", TwoEdges.CITY.centralZone());
         publisher.publish("own", QOS_1, SPEED_60, "entity", TwoEdges.CITY.centralZone());
@@ -406,19 +415,21 @@ class NamedSubscriptionIT {
 
     @Test
     void shouldKeepMembersOfAGroupApartIfTheirNeighborhoodsDiffer() throws Exception {
+        String topic = stack.name("own");
         define("mine", besideZone("{clientid}"));
-        MqttTestClient center = stack.client(open.port(), numberOf(TwoEdges.CITY.centralZone()));
-        MqttTestClient neighbor = stack.client(open.port(), numberOf(TwoEdges.neighbor()));
-        center.subscribe("$share/g/" + IN + "mine/own", QOS_1);
-        neighbor.subscribe("$share/g/" + IN + "mine/own", QOS_1);
+        MqttTestClient center = stack.add(MqttTestClient.connected(open.port(), numberOf(TwoEdges.CITY.centralZone())));
+        MqttTestClient neighbor = stack.add(MqttTestClient.connected(open.port(), numberOf(TwoEdges.neighbor())));
+        center.subscribe("$share/g/" + IN + "mine/" + topic, QOS_1);
+        neighbor.subscribe("$share/g/" + IN + "mine/" + topic, QOS_1);
 
-        publish("own", "1", PARIS);
-        publish("own", "2", PARIS);
+        publish(topic, "1", PARIS);
+        publish(topic, "2", PARIS);
 
-        awaitReceived(center, IN + "mine/own=1", IN + "mine/own=2");
+        awaitReceived(center, IN + "mine/" + topic + "=1", IN + "mine/" + topic + "=2");
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldAuthorizeTheNeighborhoodThatAPlaceholderGives() throws Exception {
         String user = numberOf(TwoEdges.CITY.centralZone());
         String other = numberOf(TwoEdges.neighbor());
@@ -432,12 +443,13 @@ class NamedSubscriptionIT {
                         .formatted(user, Passwords.cheapHash("secret"), beside("${username}"));
         names.put("user", besideZone("{username}"));
         define("client", besideZone("{clientid}"));
-        Edge edge = edge("own", "security.file=" + Files.writeString(directory.resolve("own.yaml"), yaml));
+        Edge edge = stack.launchEdge(
+                "own", "security.file=" + Files.writeString(stack.directory.resolve("own.yaml"), yaml));
         MqttTestClient client = stack.add(MqttTestClient.builder(edge.port(), other)
                 .credentials(user, "secret")
                 .build()
                 .connect());
-        MqttTestClient anonymous = stack.client(edge.port(), user);
+        MqttTestClient anonymous = stack.add(MqttTestClient.connected(edge.port(), user));
 
         assertThat(FieldStack.subscribe(client, IN + "client/own").code()).isEqualTo(0x87);
         assertThat(FieldStack.subscribe(anonymous, IN + "client/own").code()).isEqualTo(0x87);
@@ -453,7 +465,9 @@ class NamedSubscriptionIT {
     }
 
     @Test
+    @OwnStack("changes the security file")
     void shouldAuthorizeWithoutThePrefixAndAgainAfterAChange() throws Exception {
+        String reader = stack.name("reader");
         MqttTestClient client = stack.client(secured.port(), "reader");
         assertThat(FieldStack.subscribe(client, IN + "granted/private/#").code())
                 .isEqualTo(0x87);
@@ -461,30 +475,31 @@ class NamedSubscriptionIT {
         client.subscribe(IN + "granted/public/#", QOS_1);
 
         define("granted", IN_PARIS);
-        awaitServed(secured, "reader", Constraint::isSuspended);
+        awaitServed(secured, reader, Constraint::isSuspended);
 
         define("granted", IN_ZONES);
-        awaitServed(secured, "reader", each -> !each.isSuspended());
+        awaitServed(secured, reader, each -> !each.isSuspended());
 
         define("granted", "{neighborhood: {stages: [{categories: [site], filter: has(properties.tier)}]}}");
-        awaitServed(secured, "reader", Constraint::isSuspended);
+        awaitServed(secured, reader, Constraint::isSuspended);
 
-        writeSecurityFile("read-world");
-        awaitServed(secured, "reader", each -> !each.isSuspended());
-        writeSecurityFile("read-state");
-        awaitServed(secured, "reader", Constraint::isSuspended);
-        writeSecurityFile("read-world");
-        awaitServed(secured, "reader", each -> !each.isSuspended());
+        stack.writeSecurityFile("read-world");
+        awaitServed(secured, reader, each -> !each.isSuspended());
+        stack.writeSecurityFile("read-state");
+        awaitServed(secured, reader, Constraint::isSuspended);
+        stack.writeSecurityFile("read-world");
+        awaitServed(secured, reader, each -> !each.isSuspended());
 
         define("granted", IN_ZONES);
-        awaitServed(secured, "reader", each -> !NeighborhoodDescriptor.hasFilter(each.descriptor()));
-        writeSecurityFile("read-state");
+        awaitServed(secured, reader, each -> !NeighborhoodDescriptor.hasFilter(each.descriptor()));
+        stack.writeSecurityFile("read-state");
         publish("public/1", "again", FRANKFURT);
         awaitReceived(client, IN + "granted/public/1=again");
     }
 
     @Test
     @Tag("slow")
+    @OwnStack("adds an edge")
     void shouldFollowOfflineAndTakeTheDefinitionOfTheNextEdge() throws Exception {
         Edge other = edgeWithOlderRules("other", "roaming", IN_ZONES);
         MqttTestClient before =
@@ -507,7 +522,7 @@ class NamedSubscriptionIT {
     @Tag("slow")
     void shouldServeAndFollowOnAFieldEdge() throws Exception {
         define("field", IN_PARIS);
-        FieldEdge field = stack.launch("field", "rules.file=" + file(), "security.reload=100ms");
+        FieldEdge field = stack.launch("field", "rules.file=" + stack.rulesFile(), "security.reload=100ms");
         MqttTestClient client = stack.client(field.port(), "local");
         client.subscribe(IN + "field/#", QOS_1);
         client.publish("a", QOS_1, "1", "location", PARIS);
@@ -524,9 +539,10 @@ class NamedSubscriptionIT {
 
     @Test
     @Tag("slow")
+    @OwnStack("adds an edge")
     void shouldAuthorizeARoamingSessionForTheDefinitionOfTheNextEdge() throws Exception {
-        Edge other =
-                edgeWithOlderRules("fenced", "zones", IN_PARIS, "security.file=" + directory.resolve("security.yaml"));
+        Edge other = edgeWithOlderRules(
+                "fenced", "zones", IN_PARIS, "security.file=" + stack.directory.resolve("security.yaml"));
         MqttTestClient before =
                 stack.add(MqttTestClient.create(secured.port(), "guest")).startSession(600);
         before.subscribe(IN + "zones/public/#", QOS_1);
@@ -545,55 +561,15 @@ class NamedSubscriptionIT {
         define(name, older);
         names.put("large", "{neighborhood: {stages: [{categories: [site]}, {from: [0], categories: [zone]}]}}");
         define(name, newer);
-        return edge(
+        return stack.launchEdge(
                 id,
                 Stream.concat(Stream.of("neighborhood.max-stages=1"), Stream.of(more))
                         .toArray(String[]::new));
     }
 
-    private Edge edge(String id, String... more) throws Exception {
-        Map<String, String> settings = new HashMap<>(Map.of("security.reload", "100ms", "mqtt.port", "0"));
-        settings.putAll(ParentProcess.parseSettings(List.of(more)));
-        return stack.kafka.add(Edge.launch(
-                EdgeConfig.of(
-                        EdgeId.of(id),
-                        Settings.load(Optional.empty(), settings, Map.of()),
-                        stack.kafka.kafka,
-                        stack.kafka.topics),
-                new SimpleMeterRegistry()));
-    }
-
-    private Path writeSecurityFile(String permission) throws IOException {
-        String yaml =
-                """
-                anonymous: {roles: [reader]}
-                roles:
-                  reader:
-                    permissions: [%s]
-                    subscribe:
-                      - topics: ['public/#', '+/events/#', '$hereabouts/events/open/#', '$hereabouts/+/ovens/#']
-                """;
-        Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permission));
-        return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private Path file() {
-        return directory.resolve("rules.yaml");
-    }
-
     private void define(String name, String properties) throws IOException {
         names.put(name, properties);
-        storeRules();
-    }
-
-    /** Stores the definitions in Kafka, and in a file for a field edge. */
-    private void storeRules() throws IOException {
-        StringBuilder yaml = new StringBuilder("silence: {open: {after: 60}, oven: {after: 60}}\nsubscriptions:\n");
-        names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
-        Files.move(Files.writeString(directory.resolve("next"), yaml), file(), StandardCopyOption.ATOMIC_MOVE);
-        long version = store.set(yaml.toString(), "").number();
-        await().until(() ->
-                monitor.processes().stream().allMatch(edge -> edge.version() >= version || edge.refusal() != null));
+        stack.storeRules(names);
     }
 
     /** Publishes about one fixed entity, so that all publications stay in order. */
@@ -648,5 +624,70 @@ class NamedSubscriptionIT {
                 .map(each -> each.getTopic() + "=" + MqttPackets.payload(each))
                 .containsExactlyInAnyOrder(messages));
         client.received().clear();
+    }
+
+    /** A stack with rules, and with two further edges, of which one has a security file. */
+    private static final class RulesStack extends FieldStack {
+
+        final Edge open;
+        final Edge secured;
+
+        private final RulesStore store;
+        private final RulesMonitor monitor;
+        private Map<String, String> stored = Map.of();
+
+        RulesStack(Path directory) throws Exception {
+            super(directory);
+            try {
+                store = add(new RulesStore(kafka, topics));
+                monitor = add(new RulesMonitor(kafka, topics, Duration.ofMinutes(1)));
+                storeRules(DEFINITIONS);
+                open = launchEdge("open");
+                secured = launchEdge("secured", "security.file=" + writeSecurityFile("read-state"));
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        /** Starts an edge with further settings, each as {@code key=value}. */
+        Edge launchEdge(String id, String... more) {
+            return startEdge(id, config -> {
+                ParentProcess.parseSettings(List.of(more)).forEach(config::set);
+                return config.set("security.reload", "100ms");
+            });
+        }
+
+        Path writeSecurityFile(String permission) throws IOException {
+            String yaml =
+                    """
+                    anonymous: {roles: [reader]}
+                    roles:
+                      reader:
+                        permissions: [%s]
+                        subscribe:
+                          - topics: ['public/#', '+/events/#', '$hereabouts/events/open/#', '$hereabouts/+/ovens/#']
+                    """;
+            Path next = Files.writeString(directory.resolve("next"), yaml.formatted(permission));
+            return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        Path rulesFile() {
+            return directory.resolve("rules.yaml");
+        }
+
+        /** Stores the definitions in Kafka, and in a file for a field edge, unless they are already stored. */
+        void storeRules(Map<String, String> names) throws IOException {
+            if (names.equals(stored)) {
+                return;
+            }
+            stored = Map.copyOf(names);
+            StringBuilder yaml = new StringBuilder("silence: {open: {after: 60}, oven: {after: 60}}\nsubscriptions:\n");
+            names.forEach((name, properties) -> yaml.append("  " + name + ": " + properties + "\n"));
+            Files.move(Files.writeString(directory.resolve("next"), yaml), rulesFile(), StandardCopyOption.ATOMIC_MOVE);
+            long version = store.set(yaml.toString(), "").number();
+            await().until(() ->
+                    monitor.processes().stream().allMatch(edge -> edge.version() >= version || edge.refusal() != null));
+        }
     }
 }

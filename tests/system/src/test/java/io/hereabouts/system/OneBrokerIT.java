@@ -26,6 +26,8 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Ports;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,9 +36,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,16 +46,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that two edges with default settings behave like one ordinary MQTT broker. */
 class OneBrokerIT {
 
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
+
     private TwoEdges edges;
+    private String topic;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        edges = new TwoEdges(directory);
-    }
-
-    @AfterEach
-    void stop() {
-        edges.close();
+    void getStack() {
+        edges = STACK.get();
+        topic = edges.name("topic");
     }
 
     @ParameterizedTest
@@ -67,7 +69,7 @@ class OneBrokerIT {
 
         publisher.publish("news/a", "live", false);
         // Another connection with the same client id ends the first one without a DISCONNECT.
-        edges.add(MqttTestClient.connected(edges.west.port(), version + "publisher"));
+        edges.client(edges.west.port(), "publisher");
 
         await().untilAsserted(() -> assertThat(subscriber.received).containsExactly("retained", "live", "gone"));
     }
@@ -76,7 +78,7 @@ class OneBrokerIT {
     @EnumSource
     void shouldDeliverEachMessageToOneMemberOfAGroup(MqttVersion version) {
         List<Client> members = List.of(new Client(version, edges.east, "a"), new Client(version, edges.west, "b"));
-        members.forEach(member -> member.subscribeTo("$share/g/" + version + "/jobs"));
+        members.forEach(member -> member.subscribeTo("$share/g/" + edges.name("jobs")));
         List<String> jobs = IntStream.range(0, 30).mapToObj(String::valueOf).toList();
 
         jobs.forEach(job -> members.get(0).publish("jobs", job, false));
@@ -105,56 +107,60 @@ class OneBrokerIT {
 
     @Test
     void shouldServeAClientIdOnlyOnTheEdgeThatItConnectedToLast() {
-        MqttTestClient publisher = edges.add(MqttTestClient.connected(edges.west.port(), "to roamer"));
+        String id = edges.name("roamer");
+        MqttTestClient publisher = edges.client(edges.west.port(), "to roamer");
         MqttTestClient previous =
-                edges.add(MqttTestClient.create(edges.east.port(), "roamer").startSession(600));
-        previous.subscribe("roam", AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
+                edges.add(MqttTestClient.create(edges.east.port(), id).startSession(600));
+        previous.subscribe(topic, AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
 
         for (String name : List.of("west", "east")) {
             Edge edge = name.equals("west") ? edges.west : edges.east;
-            MqttTestClient next = edges.add(MqttTestClient.create(edge.port(), "roamer"));
+            MqttTestClient next = edges.add(MqttTestClient.create(edge.port(), id));
             assertThat(next.resumeSession(600)).isTrue();
 
             Mqtt5Disconnect disconnect = previous.awaitDisconnect();
             assertThat(disconnect.getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER);
             assertThat(disconnect.getReasonString().orElseThrow())
                     .hasToString("the client has connected to edge " + name);
-            publisher.publish("roam", AT_LEAST_ONCE, name, "entity", Cluster.neighbor());
+            publisher.publish(topic, AT_LEAST_ONCE, name, "entity", Cluster.neighbor());
             await().until(() -> next.payloads().contains(name));
             assertThat(previous.payloads()).doesNotContain(name);
-            await().untilAsserted(() -> assertThat(keys(edges.topics.interests(), "|roam|"))
+            await().untilAsserted(() -> assertThat(keys(edges.topics.interests(), "|" + topic + "|"))
                     .singleElement(STRING)
                     .endsWith("|" + name));
             previous = next;
         }
 
         previous.endSession();
-        await().until(() -> keys(edges.topics.sessions(), "/roamer").isEmpty());
+        await().until(() -> keys(edges.topics.sessions(), "/" + id).isEmpty());
         assertThat(edges.count("hereabouts.edge.refused", "packet", "connection", "reason", "taken_over"))
                 .isGreaterThanOrEqualTo(2);
     }
 
     @Test
     void shouldEndTheOfflineSessionOnAnotherEdgeAtACleanStart() {
+        String id = edges.name("offline");
         try (MqttTestClient offline =
-                MqttTestClient.create(edges.east.port(), "offline").startSession(600)) {
-            offline.subscribe("sleep", AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
+                MqttTestClient.create(edges.east.port(), id).startSession(600)) {
+            offline.subscribe(topic, AT_LEAST_ONCE, "neighborhood", Cluster.neighborhood());
         }
-        assertThat(keys(edges.topics.interests(), "|sleep|")).hasSize(1);
+        assertThat(keys(edges.topics.interests(), "|" + topic + "|")).hasSize(1);
 
-        try (MqttTestClient online = MqttTestClient.connected(edges.west.port(), "offline")) {
-            await().until(() -> keys(edges.topics.interests(), "|sleep|").isEmpty());
+        try (MqttTestClient online = MqttTestClient.connected(edges.west.port(), id)) {
+            await().until(() ->
+                    keys(edges.topics.interests(), "|" + topic + "|").isEmpty());
             assertThat(online.isConnected()).isTrue();
         }
 
-        await().until(() -> keys(edges.topics.sessions(), "offline").isEmpty());
+        await().until(() -> keys(edges.topics.sessions(), id).isEmpty());
     }
 
     /** Two clients with the same id both reconnect at once, and so take the session from each other again and again. */
     @Test
+    @OwnStack("a competing client may still be reconnecting when the test ends")
     void shouldServeOtherClientsWhileTwoCompeteForOneId() {
-        MqttTestClient other = edges.add(MqttTestClient.connected(edges.east.port(), "peaceful"));
-        other.subscribe("peace", AT_LEAST_ONCE);
+        MqttTestClient other = edges.client(edges.east.port(), "peaceful");
+        other.subscribe(topic, AT_LEAST_ONCE);
         AtomicInteger takeovers = new AtomicInteger();
         MqttClientDisconnectedListener fightBack = context -> {
             if (context.getCause() instanceof Mqtt5DisconnectException e
@@ -172,7 +178,7 @@ class OneBrokerIT {
         }
 
         await().until(() -> takeovers.get() >= 10);
-        other.publish("peace", AT_LEAST_ONCE, "undisturbed");
+        other.publish(topic, AT_LEAST_ONCE, "undisturbed");
         await().untilAsserted(() -> assertThat(other.payloads()).containsExactly("undisturbed"));
     }
 
@@ -205,7 +211,7 @@ class OneBrokerIT {
         client.connect();
 
         assertThatThrownBy(() -> client.publishWith()
-                        .topic("t")
+                        .topic(topic)
                         .qos(AT_LEAST_ONCE)
                         .payload(new byte[EdgeConfig.MAX_PACKET])
                         .send())
@@ -216,13 +222,13 @@ class OneBrokerIT {
     @EnumSource
     void shouldKeepTheOrderOfEachPublisherAcrossTopics(MqttQos qos) {
         List<String> types = List.of("NBIRTH", "DBIRTH", "NDATA", "DDATA");
-        MqttTestClient host = edges.add(MqttTestClient.connected(edges.west.port(), "host " + qos));
-        host.subscribe("spBv1.0/" + qos + "/#", qos);
+        MqttTestClient host = edges.client(edges.west.port(), "host");
+        host.subscribe("spBv1.0/" + topic + "/#", qos);
 
         for (int i = 0; i < 30; i++) {
-            MqttTestClient node = edges.add(MqttTestClient.connected(edges.east.port(), qos + " node " + i));
+            MqttTestClient node = edges.client(edges.east.port(), "node " + i);
             for (String type : types) {
-                var unused = node.publishAsync("spBv1.0/" + qos + "/" + type + "/" + i, qos.getCode(), type);
+                var unused = node.publishAsync("spBv1.0/" + topic + "/" + type + "/" + i, qos.getCode(), type);
             }
         }
 
@@ -236,7 +242,7 @@ class OneBrokerIT {
 
     @Test
     void shouldRetainAllPropertiesOfAMessageAndAddNone() {
-        Mqtt5Publish sent = MqttPackets.message("properties", EXACTLY_ONCE, "kept", "k", "2", "k", "1")
+        Mqtt5Publish sent = MqttPackets.message(topic, EXACTLY_ONCE, "kept", "k", "2", "k", "1")
                 .extend()
                 .retain(true)
                 .contentType("text/plain")
@@ -244,17 +250,16 @@ class OneBrokerIT {
                 .correlationData(new byte[] {1, 2})
                 .payloadFormatIndicator(Mqtt5PayloadFormatIndicator.UTF_8)
                 .build();
-        edges.add(MqttTestClient.connected(edges.east.port(), "early"))
-                .blocking()
-                .publish(sent);
+        edges.client(edges.east.port(), "early").blocking().publish(sent);
 
-        MqttTestClient late = edges.add(MqttTestClient.connected(edges.west.port(), "late"));
-        late.subscribe("properties", EXACTLY_ONCE);
+        MqttTestClient late = edges.client(edges.west.port(), "late");
+        late.subscribe(topic, EXACTLY_ONCE);
 
         await().untilAsserted(() -> assertThat(late.received()).containsExactly(sent));
     }
 
     @Test
+    @OwnStack("the bridge leaves a session and a retained will behind")
     void shouldServeAMosquittoBridgeWithDefaultSettingsWithoutALoop(@TempDir Path directory) throws Exception {
         int port = Ports.free();
         Path config = Files.writeString(
@@ -267,7 +272,7 @@ class OneBrokerIT {
                 topic site/# both 1
                 """
                         .formatted(port, edges.east.port()));
-        MqttTestClient here = edges.add(MqttTestClient.connected(edges.west.port(), "here"));
+        MqttTestClient here = edges.client(edges.west.port(), "here");
         here.subscribe("site/#", AT_LEAST_ONCE);
         here.blocking()
                 .publish(MqttPackets.message("site/a", AT_LEAST_ONCE, "retained")
@@ -295,21 +300,20 @@ class OneBrokerIT {
         assertThat(edges.count("hereabouts.edge.dropped", "reason", "refused")).isZero();
     }
 
-    /** A client of either MQTT version, with a persistent session and a will. Each version has its own topics. */
-    private static final class Client {
+    /** A client of either MQTT version, with a persistent session and a will. It prefixes its id and topics. */
+    private final class Client {
 
         final List<String> received = new CopyOnWriteArrayList<>();
 
-        private final String prefix;
         private final MqttClient client;
 
         Client(MqttVersion version, Edge edge, String id) {
-            prefix = version + "/";
+            edges.endSessionAfterTest(edges.name(id));
             var builder = MqttClient.builder()
-                    .identifier(version + id)
+                    .identifier(edges.name(id))
                     .serverHost("127.0.0.1")
                     .serverPort(edge.port());
-            String willTopic = prefix + "will/" + id;
+            String willTopic = edges.name("will/" + id);
             if (version == MqttVersion.MQTT_3_1_1) {
                 Mqtt3BlockingClient mqtt3 = builder.useMqttVersion3().buildBlocking();
                 mqtt3.toAsync()
@@ -339,7 +343,7 @@ class OneBrokerIT {
         }
 
         void subscribe(String filter) {
-            subscribeTo(prefix + filter);
+            subscribeTo(edges.name(filter));
         }
 
         void subscribeTo(String wholeFilter) {
@@ -353,17 +357,17 @@ class OneBrokerIT {
             }
         }
 
-        void publish(String topic, String payload, boolean retain) {
+        void publish(String name, String payload, boolean retain) {
             if (client instanceof Mqtt3BlockingClient mqtt3) {
                 mqtt3.publishWith()
-                        .topic(prefix + topic)
+                        .topic(edges.name(name))
                         .qos(AT_LEAST_ONCE)
                         .payload(payload.getBytes(UTF_8))
                         .retain(retain)
                         .send();
             } else {
                 ((Mqtt5BlockingClient) client)
-                        .publish(MqttPackets.message(prefix + topic, AT_LEAST_ONCE, payload)
+                        .publish(MqttPackets.message(edges.name(name), AT_LEAST_ONCE, payload)
                                 .extend()
                                 .retain(retain)
                                 .build());

@@ -9,14 +9,12 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.CommandResult;
-import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.runtime.ops.OpsAddress;
-import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
-import java.nio.file.Files;
+import io.hereabouts.testkit.stack.SharedStack;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,13 +22,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that no retained message is left behind under an entity that its publisher does not know. */
-@SuppressWarnings("NullAway.Init")
 class RetainedClearingIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -48,35 +44,47 @@ class RetainedClearingIT {
                 publish: [{topics: '#', about: {entities: ['van/7']}}]
             """;
 
-    private Cluster cluster;
-    private EmbeddedStack stack;
-    private OpsEndpoint http;
+    /** A stack with its HTTP server and a console. */
+    private static final class WithConsole extends Cluster {
+
+        final int port;
+        final int httpPort;
+        final URI console;
+
+        WithConsole(Path directory) throws Exception {
+            super(directory, 2);
+            try {
+                ServedStack served = startServedStack(List.of(), secure(SECURITY));
+                port = served.stack().mqttPort();
+                httpPort = served.httpPort();
+                console = served.stack().startConsole(meters).url();
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<WithConsole> STACK = SharedStack.of(WithConsole::new);
+
+    private WithConsole cluster;
     private MqttTestClient device;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        cluster = new Cluster(directory, 2);
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
-        stack = cluster.startStack(List.of(), "security.file=" + security);
-        http = cluster.add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
-        stack.serve(http);
+    void connectDevice() {
+        cluster = STACK.get();
         device = client("admin").connect();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
     void shouldKeepOneMessageWhileRulesAreAddedChangedAndRemoved() throws Exception {
         MqttTestClient live = client("admin").connect();
-        live.subscribe("gps/7", AT_LEAST_ONCE);
+        live.subscribe(cluster.name("gps/7"), AT_LEAST_ONCE);
         retain(device, "gps/7", "plain");
         retain(device, "gps/8", "before the will");
 
-        useRule("{topic: 'gps/{id}', entity: 'van/{id}'}", "van/probe");
+        useRule("gps/{id}", "van/{id}", "van/probe");
         retain(device, "gps/7", "added");
         assertThat(retained("gps/7")).containsExactly("added");
         MqttTestClient dying = client("admin");
@@ -88,11 +96,11 @@ class RetainedClearingIT {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(retained("gps/8")).containsExactly("will"));
 
-        useRule("{topic: 'gps/{id}', entity: 'truck/{id}'}", "truck/probe");
+        useRule("gps/{id}", "truck/{id}", "truck/probe");
         retain(device, "gps/7", "changed");
         assertThat(retained("gps/7")).containsExactly("changed");
 
-        useRule("{topic: 'other/{id}', entity: 'van/{id}'}", "");
+        useRule("other/{id}", "van/{id}", "");
         retain(device, "gps/7", "removed");
         assertThat(retained("gps/7")).containsExactly("removed");
 
@@ -106,7 +114,7 @@ class RetainedClearingIT {
     @Test
     void shouldKeepEachEntityOfASharedTopicNameAndClearOnlyWhatTheGrantCovers() throws Exception {
         retain(device, "gps/all", "plain");
-        useRule("{topic: 'gps/+', entity: 'van/{/id}'}", "van/probe");
+        useRule("gps/+", "van/{/id}", "van/probe");
         retain(device, "gps/all", "{\"id\":7}");
         retain(device, "gps/all", "{\"id\":8}");
         retain(device, "gps/all", "trailer", "entity", "trailer/1");
@@ -133,14 +141,15 @@ class RetainedClearingIT {
                 .forEach(CompletableFuture::join);
 
         assertThat(retained("gps/all")).isEmpty();
+        gateway.endSession();
     }
 
     @Test
     void shouldKeepOneMessageIfAWillHasTheEntityOfAnEarlierRule() throws Exception {
-        useRule("{topic: 'gps/{id}', entity: 'van/{id}'}", "van/probe");
+        useRule("gps/{id}", "van/{id}", "van/probe");
         MqttTestClient dying = client("admin");
         dying.blocking().connectWith().willPublish(message("gps/7", "offline")).send();
-        useRule("{topic: 'gps/{id}', entity: 'truck/{id}'}", "truck/probe");
+        useRule("gps/{id}", "truck/{id}", "truck/probe");
         retain(dying, "gps/7", "online");
 
         dying.blocking()
@@ -160,7 +169,8 @@ class RetainedClearingIT {
         retain(device, "traffic/one", "12", "entity", "detector/64");
         assertThat(retained("traffic/now")).hasSize(3);
 
-        String command = "mosquitto_sub --remove-retained -t traffic/# -u admin -P secret -p " + stack.mqttPort();
+        String command = "mosquitto_sub --remove-retained -u admin -P secret -p " + cluster.port + " -t "
+                + cluster.name("traffic/#");
         Process sub = new ProcessBuilder(command.split(" ")).start();
         try {
             await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
@@ -174,8 +184,7 @@ class RetainedClearingIT {
 
     @Test
     void shouldListAndClearByTopicFilterInTheCommandLineAndTheConsole() throws Exception {
-        var console = new ApiClient(
-                stack.startConsole(cluster.meters).url(), "Authorization", HttpAuthenticator.basic("admin", "secret"));
+        var console = new ApiClient(cluster.console, "Authorization", HttpAuthenticator.basic("admin", "secret"));
         IntStream.range(0, 1_001)
                 .mapToObj(i -> device.publishAsync(message("many/" + i % 2, "v", "entity", "e/" + i)))
                 .toList()
@@ -183,10 +192,11 @@ class RetainedClearingIT {
         retain(device, "one", "x".repeat(500));
         assertThat(retained("one")).hasSize(1);
 
-        assertThat(command("admin", "list", "many/+").out().lines()).hasSize(1 + 1_001);
+        assertThat(command("admin", "list", cluster.name("many/+")).out().lines())
+                .hasSize(1 + 1_001);
         assertThat(command("van", "list").err()).contains("administer");
         assertThat(command("van", "clear", "#").err()).contains("administer");
-        assertThat(command("admin", "clear", "many/#").out()).contains("cleared 1001 retained messages");
+        assertThat(command("admin", "clear", cluster.name("many/#")).out()).contains("cleared 1001 retained messages");
         assertThat(retained("many/0")).isEmpty();
 
         await().ignoreExceptions().untilAsserted(() -> console.expect(200, "GET", "retained", ""));
@@ -204,16 +214,19 @@ class RetainedClearingIT {
     private CommandResult command(String user, String... arguments) {
         String[] all =
                 Stream.concat(Stream.of("retained"), Stream.of(arguments)).toArray(String[]::new);
-        return CommandResult.of(all, "--edge-http", "127.0.0.1:" + http.port(), "-u", user, "-P", "secret");
+        return CommandResult.of(all, "--edge-http", "127.0.0.1:" + cluster.httpPort, "-u", user, "-P", "secret");
     }
 
-    /** Applies one publish rule, and waits until a message on {@code gps/probe} gets this entity. */
-    private void useRule(String rule, String entity) throws Exception {
-        cluster.applyRules("publish: [" + rule + "]");
+    /**
+     * Applies one publish rule, and waits until a message on {@code gps/probe} gets this entity. The rule covers only
+     * topic names of the running test, so later tests do not notice it.
+     */
+    private void useRule(String topic, String template, String entity) throws Exception {
+        cluster.applyRules("publish: [{topic: '%s', entity: '%s'}]".formatted(cluster.name(topic), template));
         MqttTestClient probe = client("admin").connect();
-        probe.subscribe("gps/probe", AT_LEAST_ONCE);
+        probe.subscribe(cluster.name("gps/probe"), AT_LEAST_ONCE);
         await().atMost(TIMEOUT).until(() -> {
-            probe.publish("gps/probe", AT_LEAST_ONCE, "{\"id\":\"probe\"}");
+            probe.publish(cluster.name("gps/probe"), AT_LEAST_ONCE, "{\"id\":\"probe\"}");
             return probe.received().take().getUserProperties().asList().stream()
                     .filter(property -> property.getName().toString().equals("entity"))
                     .map(property -> property.getValue().toString())
@@ -226,8 +239,8 @@ class RetainedClearingIT {
     /** Returns the payloads that a new subscription receives before its first live message. */
     private List<String> retained(String topic) {
         try (MqttTestClient late = client("admin").connect()) {
-            late.subscribe(topic, AT_LEAST_ONCE);
-            late.publish(topic, AT_LEAST_ONCE, "end");
+            late.subscribe(cluster.name(topic), AT_LEAST_ONCE);
+            late.publish(cluster.name(topic), AT_LEAST_ONCE, "end");
             await().atMost(TIMEOUT).until(() -> late.payloads().contains("end"));
             return late.received().stream()
                     .filter(Mqtt5Publish::isRetain)
@@ -236,13 +249,14 @@ class RetainedClearingIT {
         }
     }
 
-    private static void retain(MqttTestClient client, String topic, String payload, String... properties) {
+    private void retain(MqttTestClient client, String topic, String payload, String... properties) {
         Ack ack = client.publishAsync(message(topic, payload, properties)).join();
         assertThat(ack.refused()).as(ack.reason()).isFalse();
     }
 
-    private static Mqtt5Publish message(String topic, String payload, String... properties) {
-        return MqttPackets.message(topic, AT_LEAST_ONCE, payload, properties)
+    /** Returns a retained message whose topic name has the prefix of the running test. */
+    private Mqtt5Publish message(String topic, String payload, String... properties) {
+        return MqttPackets.message(cluster.name(topic), AT_LEAST_ONCE, payload, properties)
                 .extend()
                 .retain(true)
                 .build();
@@ -250,7 +264,7 @@ class RetainedClearingIT {
 
     private MqttTestClient client(String user) {
         return cluster.add(
-                MqttTestClient.builder(stack.mqttPort(), UUID.randomUUID().toString())
+                MqttTestClient.builder(cluster.port, UUID.randomUUID().toString())
                         .credentials(user, "secret")
                         .build());
     }

@@ -11,9 +11,9 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.system.RetainedClient.Options;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.process.Background;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,11 +22,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that an entity's retained messages are sent to each new subscription whose neighborhood contains the entity,
@@ -46,16 +45,16 @@ class RetainedIT {
      */
     private static final int ROUNDS = Integer.getInteger("hereabouts.retained.rounds", 21);
 
+    @RegisterExtension
+    static final SharedStack<ZoneEdges> STACK = SharedStack.of(ZoneEdges::new);
+
     private ZoneEdges edges;
+    private String topic;
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        edges = new ZoneEdges(directory);
-    }
-
-    @AfterEach
-    void stop() {
-        edges.close();
+    void getStack() {
+        edges = STACK.get();
+        topic = edges.name("state");
     }
 
     @Test
@@ -65,11 +64,11 @@ class RetainedIT {
                 RetainedClient far = edges.west();
                 RetainedClient plain = edges.west()) {
             publisher
-                    .send(publication("new/a", 2, "first", "sensor/0")
+                    .send(publication(topic + "/a", 2, "first", "sensor/0")
                             .retain(true)
                             .build())
                     .join();
-            Mqtt5Publish sent = publication("new/a", 2, "second", "sensor/0")
+            Mqtt5Publish sent = publication(topic + "/a", 2, "second", "sensor/0")
                     .retain(true)
                     .contentType("text/x")
                     .responseTopic("answer")
@@ -82,18 +81,19 @@ class RetainedIT {
                             .build())
                     .build();
             publisher.send(sent).join();
-            publisher.retain("new/b", 0, "qos 0", "sensor/1");
-            publisher.retain("new/a", 1, "outside", "sensor/out");
-            publisher.retain("other", 1, "other", "sensor/0");
+            publisher.retain(topic + "/b", 0, "qos 0", "sensor/1");
+            publisher.retain(topic + "/a", 1, "outside", "sensor/out");
+            publisher.retain(edges.name("other"), 1, "other", "sensor/0");
             publisher
-                    .send(publication("new/a", 1, "not retained", "sensor/1").build())
+                    .send(publication(topic + "/a", 1, "not retained", "sensor/1")
+                            .build())
                     .join();
-            await().atMost(LONG).untilAsserted(() -> assertThat(edges.retained("new/b", "sensor/1"))
+            await().atMost(LONG).untilAsserted(() -> assertThat(edges.retained(topic + "/b", "sensor/1"))
                     .containsExactly(true));
 
-            near.subscribe("new/+", Options.of(2, IN_ZONE));
-            far.subscribe("new/+", Options.of(1, IN_ZONE));
-            plain.subscribe("new/#", Options.of(1, null));
+            near.subscribe(topic + "/+", Options.of(2, IN_ZONE));
+            far.subscribe(topic + "/+", Options.of(1, IN_ZONE));
+            plain.subscribe(topic + "/#", Options.of(1, null));
 
             for (RetainedClient client : List.of(near, far)) {
                 await().atMost(LONG)
@@ -103,7 +103,7 @@ class RetainedIT {
                         .findFirst()
                         .orElseThrow();
                 assertThat(got.getQos().getCode()).isEqualTo(client == near ? 2 : 1);
-                assertThat(got.getTopic()).hasToString("new/a");
+                assertThat(got.getTopic()).hasToString(topic + "/a");
                 assertThat(got.getContentType().orElseThrow()).hasToString("text/x");
                 assertThat(got.getResponseTopic().orElseThrow()).hasToString("answer");
                 assertThat(got.getCorrelationData().orElseThrow().remaining()).isEqualTo(2);
@@ -114,7 +114,7 @@ class RetainedIT {
             }
             await().atMost(LONG).untilAsserted(() -> assertThat(plain.got())
                     .containsExactlyInAnyOrder("second R", "qos 0 R", "outside R"));
-            assertThat(mosquitto("new/+", 2)).containsExactlyInAnyOrder("1 second", "1 qos 0");
+            assertThat(mosquitto(topic + "/+", 2)).containsExactlyInAnyOrder("1 second", "1 qos 0");
         }
     }
 
@@ -142,18 +142,18 @@ class RetainedIT {
                 RetainedClient never = edges.east();
                 RetainedClient always = edges.east();
                 RetainedClient ifNew = edges.east()) {
-            publisher.retain("rh", 1, "0", "sensor/0");
-            never.subscribe("rh", new Options(1, 2, true, IN_ZONE));
-            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE)).awaits("0 R");
-            ifNew.subscribe("rh", new Options(1, 1, false, IN_ZONE));
-            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R");
-            always.subscribe("rh", Options.of(1, IN_ZONE)).awaits("0 R", "0 R");
+            publisher.retain(topic, 1, "0", "sensor/0");
+            never.subscribe(topic, new Options(1, 2, true, IN_ZONE));
+            ifNew.subscribe(topic, new Options(1, 1, false, IN_ZONE)).awaits("0 R");
+            ifNew.subscribe(topic, new Options(1, 1, false, IN_ZONE));
+            always.subscribe(topic, Options.of(1, IN_ZONE)).awaits("0 R");
+            always.subscribe(topic, Options.of(1, IN_ZONE)).awaits("0 R", "0 R");
 
-            publisher.retain("rh", 1, "1", "sensor/0");
+            publisher.retain(topic, 1, "1", "sensor/0");
             always.awaits("0 R", "0 R", "1");
             ifNew.awaits("0 R", "1");
             never.awaits("1 R");
-            ifNew.subscribe("rh", new Options(1, 1, false, WITHIN_ZONE)).awaits("0 R", "1", "1 R");
+            ifNew.subscribe(topic, new Options(1, 1, false, WITHIN_ZONE)).awaits("0 R", "1", "1 R");
         }
     }
 
@@ -162,21 +162,21 @@ class RetainedIT {
         try (RetainedClient publisher = edges.east();
                 RetainedClient live = edges.west();
                 RetainedClient late = edges.west()) {
-            live.subscribe("clear", Options.of(1, IN_ZONE));
-            publisher.retain("clear", 1, "x", "sensor/0");
-            publisher.send(publication("clear", 1, "", "sensor/0").build()).join();
+            live.subscribe(topic, Options.of(1, IN_ZONE));
+            publisher.retain(topic, 1, "x", "sensor/0");
+            publisher.send(publication(topic, 1, "", "sensor/0").build()).join();
             live.awaits("x", "");
-            late.subscribe("clear", Options.of(1, IN_ZONE)).awaits("x R");
-            assertThat(edges.retained("clear", "sensor/0")).containsExactly(true);
+            late.subscribe(topic, Options.of(1, IN_ZONE)).awaits("x R");
+            assertThat(edges.retained(topic, "sensor/0")).containsExactly(true);
 
-            publisher.retain("clear", 2, "", "sensor/0");
-            assertThat(edges.retained("clear", "sensor/0")).as("a tombstone").containsExactly(true, false);
+            publisher.retain(topic, 2, "", "sensor/0");
+            assertThat(edges.retained(topic, "sensor/0")).as("a tombstone").containsExactly(true, false);
             live.awaits("x", "", "");
-            publisher.retain("clear", 1, "of another", "sensor/1");
+            publisher.retain(topic, 1, "of another", "sensor/1");
             try (RetainedClient after = edges.east();
                     RetainedClient afterThere = edges.west()) {
-                after.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
-                afterThere.subscribe("clear", Options.of(1, IN_ZONE)).awaits("of another R");
+                after.subscribe(topic, Options.of(1, IN_ZONE)).awaits("of another R");
+                afterThere.subscribe(topic, Options.of(1, IN_ZONE)).awaits("of another R");
             }
             assertThat(edges.publications())
                     .as("no tombstones among publications")
@@ -189,20 +189,20 @@ class RetainedIT {
         try (RetainedClient publisher = edges.east();
                 RetainedClient subscriber = edges.west()) {
             publisher
-                    .send(publication("expiry", 1, "long", "sensor/0")
+                    .send(publication(topic, 1, "long", "sensor/0")
                             .retain(true)
                             .messageExpiryInterval(600)
                             .build())
                     .join();
             publisher
-                    .send(publication("expiry", 1, "short", "sensor/1")
+                    .send(publication(topic, 1, "short", "sensor/1")
                             .retain(true)
                             .messageExpiryInterval(2)
                             .build())
                     .join();
             await().atMost(LONG).until(() -> {
                 subscriber.received().clear();
-                subscriber.subscribe("expiry", Options.of(1, IN_ZONE));
+                subscriber.subscribe(topic, Options.of(1, IN_ZONE));
                 await().atMost(LONG).until(() -> subscriber.received().stream()
                         .anyMatch(p -> payload(p).equals("long")));
                 return subscriber.received().stream()
@@ -218,11 +218,11 @@ class RetainedIT {
                 RetainedClient near = edges.east();
                 RetainedClient far = edges.west();
                 RetainedClient never = edges.west()) {
-            publisher.retain("world", 1, "mover", "sensor/mover");
-            publisher.retain("world", 1, "fixed", "sensor/0");
-            never.subscribe("world", new Options(1, 2, false, IN_ZONE));
-            near.subscribe("world", Options.of(1, IN_ZONE)).awaits("fixed R");
-            far.subscribe("world", new Options(1, 1, false, IN_ZONE)).awaits("fixed R");
+            publisher.retain(topic, 1, "mover", "sensor/mover");
+            publisher.retain(topic, 1, "fixed", "sensor/0");
+            never.subscribe(topic, new Options(1, 2, false, IN_ZONE));
+            near.subscribe(topic, Options.of(1, IN_ZONE)).awaits("fixed R");
+            far.subscribe(topic, new Options(1, 1, false, IN_ZONE)).awaits("fixed R");
 
             edges.move(true);
             near.awaits("fixed R", "mover R");
@@ -230,7 +230,7 @@ class RetainedIT {
             await().atMost(LONG).until(() -> isDelivered(publisher, near, "inside"));
             edges.move(false);
             await().atMost(LONG).until(() -> !isDelivered(publisher, near, "outside"));
-            publisher.retain("world", 1, "moved", "sensor/mover");
+            publisher.retain(topic, 1, "moved", "sensor/mover");
             int before = near.received().size();
             edges.move(true);
             await().atMost(LONG).until(() -> near.got().size() > before);
@@ -245,12 +245,12 @@ class RetainedIT {
      * Returns true if a publication about {@code sensor/mover} reaches the subscriber before a later one about a sensor
      * that is always in the zone.
      */
-    private static boolean isDelivered(RetainedClient publisher, RetainedClient subscriber, String name) {
+    private boolean isDelivered(RetainedClient publisher, RetainedClient subscriber, String name) {
         String payload = name + System.nanoTime();
-        publisher.send(publication("world", 1, payload, "sensor/mover").build()).join();
-        publisher.send(publication("world", 1, "after", "sensor/0").build()).join();
+        publisher.send(publication(topic, 1, payload, "sensor/mover").build()).join();
+        publisher.send(publication(topic, 1, "after", "sensor/0").build()).join();
         long before = subscriber.got().stream().filter("after"::equals).count();
-        publisher.send(publication("world", 1, "after", "sensor/0").build()).join();
+        publisher.send(publication(topic, 1, "after", "sensor/0").build()).join();
         await().atMost(LONG)
                 .until(() -> subscriber.got().stream().filter("after"::equals).count() > before);
         return subscriber.got().contains(payload);
@@ -264,12 +264,12 @@ class RetainedIT {
     @Test
     @Tag("slow")
     void shouldMissNothingBetweenRetainedAndLiveUnderLoad() throws Exception {
-        NumberPublishers publishers = NumberPublishers.start(edges, "load");
+        NumberPublishers publishers = NumberPublishers.start(edges, topic);
         List<RetainedClient> subscribers = new ArrayList<>();
         List<int[]> firstAtMost = new ArrayList<>();
         while (subscribers.size() < SUBSCRIBERS) {
             RetainedClient subscriber = subscribers.size() % 2 == 0 ? edges.east() : edges.west();
-            subscriber.subscribe("load", Options.of(1, IN_ZONE));
+            subscriber.subscribe(topic, Options.of(1, IN_ZONE));
             firstAtMost.add(publishers.next());
             subscribers.add(subscriber);
             publishers.subscribed();
@@ -306,14 +306,14 @@ class RetainedIT {
         int live = 0;
         try (RetainedClient publisher = edges.east()) {
             for (int round = 0; round < ROUNDS; round++) {
-                String topic = "moment/" + round;
+                String ofRound = topic + "/" + round;
                 try (RetainedClient subscriber = round % 2 == 0 ? edges.east() : edges.west()) {
                     List<CompletableFuture<?>> all = new ArrayList<>();
                     for (int number = 0; number < FEW; number++) {
                         if (number == round % (FEW + 1)) {
-                            all.add(Background.run(() -> subscriber.subscribe(topic, Options.of(1, IN_ZONE))));
+                            all.add(Background.run(() -> subscriber.subscribe(ofRound, Options.of(1, IN_ZONE))));
                         }
-                        all.add(publisher.send(publication(topic, 1, String.valueOf(number), "sensor/0")
+                        all.add(publisher.send(publication(ofRound, 1, String.valueOf(number), "sensor/0")
                                 .retain(true)
                                 .build()));
                         if (round % 3 == 0) {
@@ -322,7 +322,7 @@ class RetainedIT {
                     }
                     all.forEach(CompletableFuture::join);
                     if (round % (FEW + 1) == FEW) {
-                        subscriber.subscribe(topic, Options.of(1, IN_ZONE));
+                        subscriber.subscribe(ofRound, Options.of(1, IN_ZONE));
                     }
                     ReceivedNumbers numbers = new ReceivedNumbers(subscriber, 0);
                     numbers.awaitLast(FEW - 1);
@@ -348,13 +348,13 @@ class RetainedIT {
         try (RetainedClient one = edges.east();
                 RetainedClient other = edges.west();
                 RetainedClient live = edges.east()) {
-            live.subscribe("order/+", Options.of(1, IN_ZONE));
+            live.subscribe(topic + "/+", Options.of(1, IN_ZONE));
             for (int round = 0; round < 20; round++) {
-                String topic = "order/" + round;
+                String ofRound = topic + "/" + round;
                 List<CompletableFuture<?>> all = new ArrayList<>();
                 for (int i = 0; i < 20; i++) {
                     RetainedClient by = i % 2 == 0 ? one : other;
-                    all.add(by.send(publication(topic, 1, topic + "-" + i, "sensor/0")
+                    all.add(by.send(publication(ofRound, 1, ofRound + "-" + i, "sensor/0")
                             .retain(true)
                             .build()));
                 }
@@ -367,8 +367,8 @@ class RetainedIT {
         }
         try (RetainedClient here = edges.east();
                 RetainedClient there = edges.west()) {
-            here.subscribe("order/+", Options.of(1, IN_ZONE));
-            there.subscribe("order/+", Options.of(1, IN_ZONE));
+            here.subscribe(topic + "/+", Options.of(1, IN_ZONE));
+            there.subscribe(topic + "/+", Options.of(1, IN_ZONE));
             for (RetainedClient client : List.of(here, there)) {
                 await().atMost(LONG).untilAsserted(() -> assertThat(client.got())
                         .containsExactlyInAnyOrderElementsOf(lasts.values()));
@@ -376,8 +376,8 @@ class RetainedIT {
         }
     }
 
-    private static Mqtt5Publish plain(String topic, int qos, String payload, boolean retain) {
-        return MqttPackets.message(topic, MqttPackets.qos(qos), payload)
+    private static Mqtt5Publish plain(String topicName, int qos, String payload, boolean retain) {
+        return MqttPackets.message(topicName, MqttPackets.qos(qos), payload)
                 .extend()
                 .retain(retain)
                 .build();
@@ -388,10 +388,10 @@ class RetainedIT {
         try (RetainedClient publisher = edges.west();
                 RetainedClient subscriber = edges.east()) {
             for (int round = 0; round < 6; round++) {
-                String topic = "first/" + round;
-                publisher.send(plain(topic, 1 + round % 2, "v", true)).join();
-                subscriber.subscribe(topic, Options.of(2, null));
-                subscriber.send(plain(topic, round % 3, "live", false)).join();
+                String ofRound = topic + "/" + round;
+                publisher.send(plain(ofRound, 1 + round % 2, "v", true)).join();
+                subscriber.subscribe(ofRound, Options.of(2, null));
+                subscriber.send(plain(ofRound, round % 3, "live", false)).join();
                 subscriber.awaits("v R", "live").received().clear();
             }
         }
@@ -401,28 +401,29 @@ class RetainedIT {
     void shouldSendAllRetainedMessagesBeforeLiveTraffic() throws Exception {
         try (RetainedClient publisher = edges.east();
                 RetainedClient other = edges.west()) {
-            other.subscribe("all/#", Options.of(0, null));
+            other.subscribe(topic + "/#", Options.of(0, null));
             IntStream.range(0, 1_200)
-                    .mapToObj(i -> publisher.send(plain("all/" + i, 1, "v", true)))
+                    .mapToObj(i -> publisher.send(plain(topic + "/" + i, 1, "v", true)))
                     .toList()
                     .forEach(CompletableFuture::join);
             AtomicBoolean stopped = new AtomicBoolean();
             var traffic = Background.run(() -> {
                 for (int version = 0; !stopped.get(); version++) {
-                    publisher.send(plain("all/0", 0, "live", false)).join();
-                    publisher.send(plain("all/1", 1, "v" + version, true)).join();
+                    publisher.send(plain(topic + "/0", 0, "live", false)).join();
+                    publisher.send(plain(topic + "/1", 1, "v" + version, true)).join();
                 }
             });
             try {
                 for (int qos = 0; qos <= 1; qos++) {
-                    String command = "mosquitto_sub --retained-only -t all/# -W 30 -F %t=%p -q " + qos + " -p "
-                            + edges.westPort();
+                    String command = "mosquitto_sub --retained-only -t " + topic + "/# -W 30 -F %t=%p -q " + qos
+                            + " -p " + edges.westPort();
                     List<String> received = outputOf(List.of(command.split(" ")));
 
-                    // A value of all/1 that is retained during the SUBSCRIBE may follow the value that it replaces.
-                    assertThat(received).doesNotHaveDuplicates().anyMatch(line -> line.startsWith("all/1="));
+                    // A value of the topic "1" that is retained during the SUBSCRIBE may follow the value that it
+                    // replaces.
+                    assertThat(received).doesNotHaveDuplicates().anyMatch(line -> line.startsWith(topic + "/1="));
                     assertThat(received)
-                            .filteredOn(line -> !line.startsWith("all/1="))
+                            .filteredOn(line -> !line.startsWith(topic + "/1="))
                             .hasSize(1_199);
                 }
             } finally {
@@ -438,11 +439,9 @@ class RetainedIT {
             try (RetainedClient publisher = round % 2 == 0 ? edges.east() : edges.west();
                     RetainedClient subscriber = edges.east()) {
                 boolean clears = round % 3 == 2;
-                publisher
-                        .send(plain("later", 1, clears ? "" : "v" + round, true))
-                        .join();
-                subscriber.subscribe("later", Options.of(1, null));
-                publisher.send(plain("later", 1, "live", false)).join();
+                publisher.send(plain(topic, 1, clears ? "" : "v" + round, true)).join();
+                subscriber.subscribe(topic, Options.of(1, null));
+                publisher.send(plain(topic, 1, "live", false)).join();
                 await().atMost(LONG).until(() -> subscriber.got().contains("live"));
                 assertThat(subscriber.got())
                         .filteredOn(got -> got.endsWith(" R"))
@@ -457,12 +456,12 @@ class RetainedIT {
                 RetainedClient west = edges.west()) {
             List<CompletableFuture<?>> acknowledged = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
-                acknowledged.add(east.send(plain("chat/" + i % 20, 1, "east " + i, true)));
-                acknowledged.add(west.send(plain("chat/" + i % 20, 1, "west " + i, true)));
+                acknowledged.add(east.send(plain(topic + "/" + i % 20, 1, "east " + i, true)));
+                acknowledged.add(west.send(plain(topic + "/" + i % 20, 1, "west " + i, true)));
             }
             acknowledged.forEach(CompletableFuture::join);
-            east.subscribe("chat/#", Options.of(1, null));
-            west.subscribe("chat/#", Options.of(1, null));
+            east.subscribe(topic + "/#", Options.of(1, null));
+            west.subscribe(topic + "/#", Options.of(1, null));
             await().atMost(LONG)
                     .untilAsserted(
                             () -> assertThat(east.got()).hasSize(20).containsExactlyInAnyOrderElementsOf(west.got()));

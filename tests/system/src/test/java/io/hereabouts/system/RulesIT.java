@@ -29,6 +29,8 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.tracker.TrackerConfig;
 import io.hereabouts.world.ChangeSet;
@@ -55,14 +57,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 /** Tests the stored rules through the command and the HTTP API, with two consoles and a security file. */
-@SuppressWarnings("NullAway.Init")
 class RulesIT {
 
     private static final String SECURITY =
@@ -85,41 +85,62 @@ class RulesIT {
 
     private record Output(int code, String text) {}
 
-    private final InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
-    private Path directory;
-    private Cluster cluster;
-    private StackSettings settings;
+    /** Two consoles without edges. The stored rules outlast a test, so a test that reads them stores its own first. */
+    private static final class TwoConsoles extends Cluster {
+
+        final InMemoryWorld world;
+        final RulesStore store;
+        final StackSettings settings;
+        final HistoryDatabase history;
+        final URI first;
+        final URI second;
+
+        TwoConsoles(Path directory) throws Exception {
+            super(directory, 1);
+            try {
+                world = add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+                world.apply(ChangeSet.upsert(List.of(point("depot/1"), point("stop/1"), point("stop/2"))));
+                store = add(new RulesStore(kafka, topics));
+                settings = settings(secure(SECURITY), "neighborhood.max-entities=2");
+                history = add(HistoryDatabase.embedded(settings.data()));
+                ConsoleConfig config = ConsoleConfig.of(settings, kafka, Settings.topics(settings), Map.of());
+                first = startConsole(config, world, history);
+                second = startConsole(config, world, history);
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        private URI startConsole(ConsoleConfig config, InMemoryWorld model, HistoryDatabase database) throws Exception {
+            return add(Console.launch(
+                            config, model, model::apply, new HistoryQueries(database), new SimpleMeterRegistry()))
+                    .url();
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<TwoConsoles> STACK = SharedStack.of(TwoConsoles::new);
+
+    private TwoConsoles cluster;
     private RulesStore store;
-    private HistoryDatabase history;
-    private URI console;
     private ApiClient ann;
     private ApiClient bob;
 
     @BeforeEach
-    void start(@TempDir Path temporary) throws Exception {
-        directory = temporary;
-        cluster = new Cluster(directory, 1);
-        store = cluster.add(new RulesStore(cluster.kafka, cluster.topics));
-        world.apply(ChangeSet.upsert(List.of(point("depot/1"), point("stop/1"), point("stop/2"))));
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"), SECURITY.formatted(Passwords.cheapHash("secret")));
-        settings = cluster.settings("security.file=" + security, "neighborhood.max-entities=2");
-        history = cluster.add(HistoryDatabase.embedded(settings.data()));
-        console = startConsole();
-        ann = client(console, "ann");
-        bob = client(startConsole(), "bob");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
+    void logIn() throws Exception {
+        cluster = STACK.get();
+        store = cluster.store;
+        ann = client(cluster.first, "ann");
+        bob = client(cluster.second, "bob");
     }
 
     @Test
+    @OwnStack("counts the versions from 0")
     void shouldRefuseTheSecondOfTwoEditedCopiesAndUndoAMistake() throws Exception {
         String empty = rules("ann", "get").text();
-        Path ofAnn = Files.writeString(directory.resolve("ann.yaml"), empty + RULES);
-        Path ofBob = Files.writeString(directory.resolve("bob.yaml"), empty + "silence: {all: {after: 5}}");
+        Path ofAnn = Files.writeString(cluster.directory.resolve("ann.yaml"), empty + RULES);
+        Path ofBob = Files.writeString(cluster.directory.resolve("bob.yaml"), empty + "silence: {all: {after: 5}}");
 
         assertThat(rules("ann", "apply", ofAnn)).isEqualTo(new Output(0, "stored version 1\n"));
         Output refused = rules("bob", "apply", ofBob);
@@ -218,9 +239,10 @@ class RulesIT {
     void shouldRefuseInvalidAndCostlyRulesWithTheirLines() throws Exception {
         long version = store.set(RULES, "").number();
         String copy = rules("ann", "get").text();
-        Path invalid = Files.writeString(directory.resolve("invalid.yaml"), copy.replace("50", "-1") + "reports: {}");
+        Path invalid =
+                Files.writeString(cluster.directory.resolve("invalid.yaml"), copy.replace("50", "-1") + "reports: {}");
         String stops = "{geofences: {stages: [{categories: [stop]}]}}";
-        Path costly = Files.writeString(directory.resolve("costly.yaml"), copy + "  stops: " + stops);
+        Path costly = Files.writeString(cluster.directory.resolve("costly.yaml"), copy + "  stops: " + stops);
 
         for (Output output : List.of(rules("ann", "apply", invalid), run("rules", "check", invalid))) {
             assertThat(output.code()).isEqualTo(2);
@@ -257,6 +279,7 @@ class RulesIT {
     }
 
     @Test
+    @OwnStack("adds an edge, a tracker and a recorder")
     void shouldStartWithInvalidAndSlowRulesAndLoseNoEvent() throws Exception {
         long valid = store.set(RULES, "").number();
         store.set("[".repeat(100_000), "");
@@ -268,7 +291,7 @@ class RulesIT {
 
         CountDownLatch mayResolve = new CountDownLatch(1);
         Tracker tracker = cluster.add(Tracker.launch(
-                TrackerConfig.of(settings, cluster.kafka, Settings.topics(settings)),
+                TrackerConfig.of(cluster.settings, cluster.kafka, Settings.topics(cluster.settings)),
                 resolvingAfter(mayResolve),
                 new SimpleMeterRegistry()));
         await().untilAsserted(() -> assertThat(status().findValuesAsText("refusal"))
@@ -278,8 +301,8 @@ class RulesIT {
         assertThat(tracker.notReady()).containsExactly("is resolving the geofences of its collections");
         mayResolve.countDown();
         cluster.add(Recorder.launch(
-                RecorderConfig.of(settings, cluster.kafka, Settings.topics(settings)),
-                history,
+                RecorderConfig.of(cluster.settings, cluster.kafka, Settings.topics(cluster.settings)),
+                cluster.history,
                 new SimpleMeterRegistry()));
 
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
@@ -300,10 +323,12 @@ class RulesIT {
     }
 
     @Test
+    @OwnStack("adds an edge")
     void shouldNameAnEdgeThatDoesNotUseTheNewRules() throws Exception {
         cluster.startStack(List.of(), "edge.id=narrow", "neighborhood.max-stages=1");
         Path file = Files.writeString(
-                directory.resolve("two-stages.yaml"), RULES.replace("[depot]}", "[depot]}, {categories: [gate]}"));
+                cluster.directory.resolve("two-stages.yaml"),
+                RULES.replace("[depot]}", "[depot]}, {categories: [gate]}"));
 
         Output output = rules("ann", "apply", file);
 
@@ -320,7 +345,7 @@ class RulesIT {
                         latch.await();
                     }
                     try {
-                        return method.invoke(world, arguments);
+                        return method.invoke(cluster.world, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
@@ -329,13 +354,6 @@ class RulesIT {
 
     private JsonNode status() throws Exception {
         return ann.expect(200, "GET", "rules/status", "");
-    }
-
-    private URI startConsole() throws Exception {
-        ConsoleConfig config = ConsoleConfig.of(settings, cluster.kafka, Settings.topics(settings), Map.of());
-        return cluster.add(Console.launch(
-                        config, world, world::apply, new HistoryQueries(history), new SimpleMeterRegistry()))
-                .url();
     }
 
     private static ApiClient client(URI console, String user) throws Exception {
@@ -347,7 +365,7 @@ class RulesIT {
         return run(Stream.of(
                         Stream.of("rules"),
                         Stream.of(arguments),
-                        Stream.of("--console=" + console, "-u", user, "-P", "secret"))
+                        Stream.of("--console=" + cluster.first, "-u", user, "-P", "secret"))
                 .flatMap(words -> words)
                 .toArray());
     }

@@ -11,13 +11,13 @@ import io.hereabouts.edgeapi.Step;
 import io.hereabouts.edgeapi.SubscriptionChecks;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicName;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
-import java.nio.file.Path;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,11 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,37 +44,41 @@ class SharedSubscriptionIT {
     private static final int PER_SECOND = 250;
     private static final List<String> ENTITIES = GroupMember.entities();
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
 
     private TwoEdges stack;
-    private final Started clients = new Started();
+    private String topic;
+    private String shared;
     private MqttTestClient publisher;
     private int sent;
 
     @BeforeEach
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
-        publisher = clients.add(MqttTestClient.connected(stack.west.port(), "publisher"));
+    void connectPublisher() {
+        stack = STACK.get();
+        topic = stack.name("jobs");
+        shared = "$share/g/" + topic;
+        publisher = stack.client(stack.west.port(), "publisher");
     }
 
-    @AfterEach
-    void stopStack() {
-        clients.close();
-        stack.close();
-    }
-
+    /**
+     * Connects a member. Its id has no prefix, because the hash of the id decides which entities the member gets, and a
+     * member's share must not depend on the order of the tests.
+     */
     private GroupMember member(Edge edge, String id, long sessionSeconds) {
-        return clients.add(new GroupMember(edge.port(), id, sessionSeconds));
+        if (sessionSeconds > 0) {
+            stack.endSessionAfterTest(id);
+        }
+        return stack.add(new GroupMember(edge.port(), id, sessionSeconds));
     }
 
     /** Publishes at a steady rate about all entities in turn, and waits for all acknowledgements. */
-    private void publish(String topic, int count) {
+    private void publish(String topicName, int count) {
         List<CompletableFuture<Ack>> acks = new ArrayList<>();
         long next = System.nanoTime();
         for (int i = 0; i < count; i++, sent++) {
             String entity = ENTITIES.get(sent % ENTITIES.size());
-            acks.add(publisher.publishAsync(topic, 1, String.valueOf(sent), entity));
+            acks.add(publisher.publishAsync(topicName, 1, String.valueOf(sent), entity));
             next += TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
             LockSupport.parkNanos(next - System.nanoTime());
         }
@@ -89,27 +92,26 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldDeliverEachToOneMemberWhileMembersComeAndGo() throws Exception {
-        double before = stack.count("hereabouts.edge.rerouted");
         GroupMember east1 =
-                member(stack.east, "come-east-1", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
+                member(stack.east, "come-east-1", 0).subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember east2 =
-                member(stack.east, "come-east-2", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
+                member(stack.east, "come-east-2", 0).subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "shared");
         GroupMember west1 = member(stack.west, "come-west-1", 0)
-                .subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared")
-                .subscribe("come/#", 1, GroupMember.ELSEWHERE, "own");
-        publish("come/a", 200);
-        CompletableFuture<Void> leaves = Background.run(() -> east2.unsubscribe("$share/g/come/#"));
-        publish("come/a", 100);
+                .subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "shared")
+                .subscribe(topic + "/#", 1, GroupMember.ELSEWHERE, "own");
+        publish(topic + "/a", 200);
+        CompletableFuture<Void> leaves = Background.run(() -> east2.unsubscribe(shared + "/#"));
+        publish(topic + "/a", 100);
         leaves.get();
         GroupMember west2 =
-                member(stack.west, "come-west-2", 0).subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared");
-        publish("come/b", 100);
+                member(stack.west, "come-west-2", 0).subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "shared");
+        publish(topic + "/b", 100);
         CompletableFuture<Void> returns =
-                Background.run(() -> east2.subscribe("$share/g/come/#", 1, GroupMember.ELSEWHERE, "shared"));
-        publish("come/b", 100);
+                Background.run(() -> east2.subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "shared"));
+        publish(topic + "/b", 100);
         returns.get();
         CompletableFuture<Void> ends = Background.run(west2::disconnect);
-        publish("come/a", 200);
+        publish(topic + "/a", 200);
         ends.get();
 
         List<GroupMember> all = List.of(east1, east2, west1, west2);
@@ -123,7 +125,7 @@ class SharedSubscriptionIT {
         int disorder = all.stream().mapToInt(m -> m.outOfOrder("shared")).sum();
         assertThat(disorder)
                 .as("only what was rerouted may come behind later ones")
-                .isLessThanOrEqualTo((int) (stack.count("hereabouts.edge.rerouted") - before));
+                .isLessThanOrEqualTo((int) stack.count("hereabouts.edge.rerouted"));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(west1.numbers("own")).hasSize(sent));
         assertThat(west1.numbers("own")).doesNotHaveDuplicates();
@@ -132,19 +134,18 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldLoseNothingWhenTheLastMemberOfAnEdgeLeaves() throws Exception {
-        GroupMember stays =
-                member(stack.east, "last-stays", 0).subscribe("$share/g/last", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember stays = member(stack.east, "last-stays", 0).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
         List<GroupMember> all = new ArrayList<>(List.of(stays));
         Set<Integer> leavers = new HashSet<>();
         for (int round = 0; round < 4; round++) {
-            GroupMember leaves = member(stack.west, "last-leaves-" + round, 0)
-                    .subscribe("$share/g/last", 1, GroupMember.ELSEWHERE, "shared");
+            GroupMember leaves =
+                    member(stack.west, "last-leaves-" + round, 0).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
             all.add(leaves);
-            publish("last", 60);
+            publish(topic, 60);
             boolean unsubscribes = round % 2 == 0;
             CompletableFuture<Void> ends =
-                    Background.run(unsubscribes ? () -> leaves.unsubscribe("$share/g/last") : leaves::disconnect);
-            publish("last", 60);
+                    Background.run(unsubscribes ? () -> leaves.unsubscribe(shared) : leaves::disconnect);
+            publish(topic, 60);
             ends.get();
             assertThat(leaves.numbers("shared")).isNotEmpty();
         }
@@ -159,22 +160,21 @@ class SharedSubscriptionIT {
      */
     @Test
     void shouldLoseNothingWhenAMemberIsTakenOver() throws Exception {
-        GroupMember stays =
-                member(stack.west, "over-stays", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember stays = member(stack.west, "over-stays", 0).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
         GroupMember first =
-                member(stack.east, "over-taken", 3_600).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared");
-        publish("over", 60);
+                member(stack.east, "over-taken", 3_600).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
+        publish(topic, 60);
         CompletableFuture<GroupMember> here = Background.supply(() -> member(stack.east, "over-taken", 3_600));
-        publish("over", 120);
+        publish(topic, 120);
         GroupMember second = here.get();
-        publish("over", 60);
+        publish(topic, 60);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> !second.numbers("shared").isEmpty());
-        CompletableFuture<GroupMember> there = Background.supply(() ->
-                member(stack.west, "over-taken", 0).subscribe("$share/g/over", 1, GroupMember.ELSEWHERE, "shared"));
-        publish("over", 120);
+        CompletableFuture<GroupMember> there = Background.supply(
+                () -> member(stack.west, "over-taken", 0).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared"));
+        publish(topic, 120);
         GroupMember third = there.get();
-        publish("over", 60);
+        publish(topic, 60);
 
         List<GroupMember> all = List.of(stays, first, second, third);
         assertNothingMissing("shared", all);
@@ -185,15 +185,14 @@ class SharedSubscriptionIT {
     }
 
     @Test
+    @OwnStack("stops an edge")
     void shouldLoseNothingWhenAnEdgeStops() throws Exception {
         Edge north = stack.startEdge("north");
-        GroupMember there =
-                member(north, "stop-there", 3_600).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
-        GroupMember here =
-                member(stack.west, "stop-here", 0).subscribe("$share/g/stop", 1, GroupMember.ELSEWHERE, "shared");
-        publish("stop", 100);
+        GroupMember there = member(north, "stop-there", 3_600).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember here = member(stack.west, "stop-here", 0).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
+        publish(topic, 100);
         CompletableFuture<Void> stops = Background.run(north::close);
-        publish("stop", 500);
+        publish(topic, 500);
         stops.get();
         // The messages that the member had not acknowledged are still in its session.
         GroupMember moved = member(stack.east, "stop-there", 0);
@@ -206,19 +205,17 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldQueueForOfflineMembersWhenNoMemberIsConnected() {
-        GroupMember east =
-                member(stack.east, "away-east", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
-        GroupMember west =
-                member(stack.west, "away-west", 3_600).subscribe("$share/g/away", 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember east = member(stack.east, "away-east", 3_600).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
+        GroupMember west = member(stack.west, "away-west", 3_600).subscribe(shared, 1, GroupMember.ELSEWHERE, "shared");
         east.disconnect();
         await().atMost(SOON).until(() -> !east.client.isConnected());
         west.awaitAllOfARound(() -> {
             int from = sent;
-            publish("away", ENTITIES.size());
+            publish(topic, ENTITIES.size());
             return IntStream.range(from, sent).boxed().toList();
         });
         west.disconnect();
-        publish("away", 100);
+        publish(topic, 100);
         east.connect();
         west.connect();
         assertNothingMissing("shared", List.of(east, west));
@@ -227,25 +224,24 @@ class SharedSubscriptionIT {
 
     @Test
     void shouldFollowTheRulesOfMqttForSharedSubscriptions() throws Exception {
-        assertThat(publisher.publishAsync("rules", 1, "0", ENTITIES.get(0)).join())
+        assertThat(publisher.publishAsync(topic, 1, "0", ENTITIES.get(0)).join())
                 .isEqualTo(Ack.SUCCESS);
-        retain("rules", "1", ENTITIES.get(1));
+        retain("1", ENTITIES.get(1));
         GroupMember member = member(stack.east, "rules-member", 0);
-        member.subscribe("$share/g/rules", 0, GroupMember.ELSEWHERE, "shared");
-        GroupMember witness =
-                member(stack.east, "rules-witness", 0).subscribe("rules", 1, GroupMember.ELSEWHERE, "own");
+        member.subscribe(shared, 0, GroupMember.ELSEWHERE, "shared");
+        GroupMember witness = member(stack.east, "rules-witness", 0).subscribe(topic, 1, GroupMember.ELSEWHERE, "own");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).containsExactly(1));
-        assertThat(publisher.publishAsync("rules", 1, "2", ENTITIES.get(0)).join())
+        assertThat(publisher.publishAsync(topic, 1, "2", ENTITIES.get(0)).join())
                 .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(member.numbers("shared")).isNotEmpty());
         assertThat(member.numbers("shared")).as("nothing that is retained").containsExactly(2);
         assertThat(member.client.received().element().getQos()).isEqualTo(MqttQos.AT_MOST_ONCE);
-        assertThat(member.client.received().element().getTopic()).hasToString("rules");
+        assertThat(member.client.received().element().getTopic()).hasToString(topic);
 
-        member.unsubscribe("$share/g/rules");
-        assertThat(publisher.publishAsync("rules", 1, "3", ENTITIES.get(0)).join())
+        member.unsubscribe(shared);
+        assertThat(publisher.publishAsync(topic, 1, "3", ENTITIES.get(0)).join())
                 .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
@@ -255,7 +251,7 @@ class SharedSubscriptionIT {
                 .noneMatch(key -> key.contains("rules-member")));
     }
 
-    private void retain(String topic, String payload, String entity) {
+    private void retain(String payload, String entity) {
         GroupMember retains = member(stack.west, "retains", 0);
         retains.client
                 .blocking()
@@ -273,10 +269,10 @@ class SharedSubscriptionIT {
                         member(stack.west, "work-3", 0))
                 .map(member -> member.client)
                 .toList();
-        members.forEach(member -> member.subscribe("$share/g/work/#", MqttQos.AT_LEAST_ONCE));
+        members.forEach(member -> member.subscribe(shared + "/#", MqttQos.AT_LEAST_ONCE));
 
         for (int i = 0; i < 100; i++) {
-            publisher.publish("work/a", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "any/" + i);
+            publisher.publish(topic + "/a", MqttQos.AT_LEAST_ONCE, String.valueOf(i), "entity", "any/" + i);
         }
 
         await().untilAsserted(() -> assertThat(members.stream()
@@ -291,13 +287,12 @@ class SharedSubscriptionIT {
     @ValueSource(strings = {"", "$share/g/"})
     void shouldDeliverWhatIsPublishedOnTheSubackOfAPlainSubscription(String share) {
         MqttTestClient subscriber = member(stack.east, "new-topics", 0).client;
-        List<String> topics = IntStream.range(0, 50)
-                .mapToObj(i -> "new/" + share.length() + "/" + i)
-                .toList();
+        List<String> topics =
+                IntStream.range(0, 50).mapToObj(i -> topic + "/" + i).toList();
 
-        for (String topic : topics) {
-            subscriber.subscribe(share + topic, MqttQos.AT_LEAST_ONCE);
-            publisher.publish(topic, MqttQos.AT_LEAST_ONCE, topic, "entity", ENTITIES.get(0));
+        for (String each : topics) {
+            subscriber.subscribe(share + each, MqttQos.AT_LEAST_ONCE);
+            publisher.publish(each, MqttQos.AT_LEAST_ONCE, each, "entity", ENTITIES.get(0));
         }
 
         await().untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(topics));
@@ -306,9 +301,9 @@ class SharedSubscriptionIT {
     @Test
     void shouldDeliverAtQos2ToAPlainGroup() {
         MqttTestClient subscriber = member(stack.east, "exactly-once", 0).client;
-        assertThat(subscriber.subscribeAsync("$share/g/exactly-once", 2).join()).isEqualTo(Ack.granted(2));
+        assertThat(subscriber.subscribeAsync(shared, 2).join()).isEqualTo(Ack.granted(2));
 
-        publisher.publish("exactly-once", MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
+        publisher.publish(topic, MqttQos.EXACTLY_ONCE, "0", "entity", ENTITIES.get(0));
 
         await().untilAsserted(() -> assertThat(subscriber.received())
                 .singleElement()
@@ -318,7 +313,7 @@ class SharedSubscriptionIT {
     @Test
     @Tag("slow")
     void shouldShareWithMosquittoAndReportStatusAndExplainIt() throws Exception {
-        Process mosquitto = clients.add(new Running(new ProcessBuilder(
+        Process mosquitto = stack.add(new Running(new ProcessBuilder(
                                 "stdbuf",
                                 "-oL",
                                 "mosquitto_sub",
@@ -331,7 +326,7 @@ class SharedSubscriptionIT {
                                 "-q",
                                 "1",
                                 "-t",
-                                "$share/g/real/#",
+                                shared + "/#",
                                 "-t",
                                 "$hereabouts/neighborhoods/#",
                                 "-F",
@@ -354,8 +349,8 @@ class SharedSubscriptionIT {
         var unused = Background.run(() -> mosquitto.inputReader().lines().forEach(lines::add));
         await().atMost(SOON).until(() -> lines.stream().anyMatch(line -> line.startsWith("Subscribed")));
         GroupMember member =
-                member(stack.west, "real-west", 0).subscribe("$share/g/real/#", 1, GroupMember.ELSEWHERE, "real");
-        publish("real/x", 100);
+                member(stack.west, "real-west", 0).subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "real");
+        publish(topic + "/x", 100);
         await().atMost(SOON)
                 .until(() -> numbersOf(lines).size() + member.numbers("real").size() >= sent);
         assertThat(numbersOf(lines)).isNotEmpty().doesNotContainAnyElementsOf(member.numbers("real"));
@@ -377,7 +372,7 @@ class SharedSubscriptionIT {
                         client,
                         Optional.empty(),
                         EntityId.of(entity),
-                        TopicName.parse("real/x"),
+                        TopicName.parse(topic + "/x"),
                         Clock.systemUTC(),
                         Disclosure.ALL)
                 .values());
@@ -390,10 +385,11 @@ class SharedSubscriptionIT {
                 == Step.Result.PASSED;
     }
 
-    private static List<Integer> numbersOf(List<String> lines) {
+    private List<Integer> numbersOf(List<String> lines) {
+        String prefix = topic + "/x ";
         return lines.stream()
-                .filter(line -> line.startsWith("real/x "))
-                .map(line -> Integer.parseInt(line.substring("real/x ".length())))
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Integer.parseInt(line.substring(prefix.length())))
                 .toList();
     }
 

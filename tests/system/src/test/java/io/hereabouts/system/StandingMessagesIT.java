@@ -14,10 +14,13 @@ import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -32,11 +35,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.locationtech.jts.geom.prep.PreparedGeometry;
@@ -55,21 +57,18 @@ class StandingMessagesIT {
 
     private static final String JUST_OUTSIDE = "POINT (13.413 52.5)";
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    static final SharedStack<FieldStack> STACK = SharedStack.of(FieldStack::new);
 
     private FieldStack stack;
+    private String warnings;
     private MqttTestClient publisher;
 
     @BeforeEach
-    void start() throws Exception {
-        stack = new FieldStack(directory);
-        publisher = stack.client(stack.kafka.west.port(), "publisher");
-    }
-
-    @AfterEach
-    void stop() {
-        stack.close();
+    void connectPublisher() {
+        stack = STACK.get();
+        warnings = stack.name("warnings/#");
+        publisher = stack.client(stack.west.port(), "publisher");
     }
 
     private void retain(String entity, String payload, String... properties) {
@@ -77,7 +76,7 @@ class StandingMessagesIT {
                 .toArray(String[]::new);
         publisher
                 .blocking()
-                .publish(MqttPackets.message("warnings/road", QOS_1, payload, all)
+                .publish(MqttPackets.message(stack.name("warnings/road"), QOS_1, payload, all)
                         .extend()
                         .retain(true)
                         .build());
@@ -103,7 +102,7 @@ class StandingMessagesIT {
 
     private int port(boolean isFieldEdge) throws Exception {
         if (!isFieldEdge) {
-            return stack.kafka.east.port();
+            return stack.east.port();
         }
         FieldEdge field = stack.launch("bus", stack.uplink());
         FieldStack.awaitUplink(field, true);
@@ -116,31 +115,35 @@ class StandingMessagesIT {
         int port = port(isFieldEdge);
         retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
         retain("hazard/2", "roadworks", "location", BRIDGE);
-        MqttTestClient plain = stack.subscriber(port, "warnings/#");
-        MqttTestClient around = stack.subscriber(port, "warnings/#", "geofence", "AROUND (500)");
+        MqttTestClient plain = stack.subscriber(port, warnings);
+        MqttTestClient around = stack.subscriber(port, warnings, "geofence", "AROUND (500)");
 
         for (MqttTestClient car : List.of(plain, around)) {
             move(car, PARIS, POTSDAM, JUST_INSIDE, JUST_OUTSIDE, JUST_INSIDE, BRIDGE);
         }
         awaitReceived(plain, "roadworks R", "ice R");
-        awaitReceived(around, "ice R", "roadworks R");
+        // One move finds both messages, so their order is not defined.
+        await().until(() -> around.received().size() >= 2);
+        boolean isIceFirst = around.payloads().get(0).equals("ice");
+        awaitReceived(around, isIceFirst ? "ice R" : "roadworks R", isIceFirst ? "roadworks R" : "ice R");
 
         move(plain, POTSDAM, BRIDGE);
         awaitReceived(plain, "roadworks R", "ice R", "ice R");
         assertThat(plain.received())
                 .filteredOn(each -> MqttPackets.payload(each).equals("ice"))
                 .map(each -> MqttPackets.propertyValue(each, "publication-id"))
-                .containsOnly(MqttPackets.propertyValue(around.received().element(), "publication-id"));
+                .containsOnly(MqttPackets.propertyValue(
+                        List.copyOf(around.received()).get(isIceFirst ? 0 : 1), "publication-id"));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldClearAMessageAtItsPlace(boolean isFieldEdge) throws Exception {
         int port = port(isFieldEdge);
-        MqttTestClient inside = stack.subscriber(port, "warnings/#", "geofence", "AROUND (1000)");
-        MqttTestClient outside = stack.subscriber(port, "warnings/#");
+        MqttTestClient inside = stack.subscriber(port, warnings, "geofence", "AROUND (1000)");
+        MqttTestClient outside = stack.subscriber(port, warnings);
         MqttTestClient events =
-                stack.subscriber(port, "warnings/#", "geofence", "CIRCLE (13.405 52.5, 50)", "detect", "inside");
+                stack.subscriber(port, warnings, "geofence", "CIRCLE (13.405 52.5, 50)", "detect", "inside");
         move(inside, JUST_INSIDE);
         move(events, JUST_INSIDE);
         move(outside, POTSDAM);
@@ -162,24 +165,24 @@ class StandingMessagesIT {
 
     @Test
     void shouldApplyAllOtherTestsOfASubscribe() {
-        int port = stack.kafka.east.port();
+        int port = stack.east.port();
         retain(TwoEdges.neighbor(), "{\"level\":1}", "geofence", "CIRCLE (13.405 52.5, 500)");
         retain("hazard/2", "{\"level\":2}", "location", BRIDGE, "geofence", "AROUND (500)");
-        MqttTestClient ofMembers = stack.subscriber(port, "warnings/#", "neighborhood", TwoEdges.neighborhood());
-        MqttTestClient byContent = stack.subscriber(port, "warnings/#", "content-filter", "payload.level > 1");
+        MqttTestClient ofMembers = stack.subscriber(port, warnings, "neighborhood", TwoEdges.neighborhood());
+        MqttTestClient byContent = stack.subscriber(port, warnings, "content-filter", "payload.level > 1");
         MqttTestClient never = stack.client(port, "never");
         never.blocking()
                 .subscribeWith()
-                .topicFilter("warnings/#")
+                .topicFilter(warnings)
                 .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
                 .send();
         List<MqttTestClient> excluded = List.of(
                 never,
-                stack.subscriber(port, "other/#"),
-                stack.subscriber(port, "$share/g/warnings/#"),
-                stack.subscriber(port, "warnings/#", "geofence", "CIRCLE (2.36 48.88, 500)"),
-                stack.subscriber(port, "warnings/#", "geofence", "AROUND (500)", "detect", "enter,inside"));
-        MqttTestClient late = stack.subscriber(port, "warnings/#");
+                stack.subscriber(port, stack.name("other/#")),
+                stack.subscriber(port, "$share/g/" + warnings),
+                stack.subscriber(port, warnings, "geofence", "CIRCLE (2.36 48.88, 500)"),
+                stack.subscriber(port, warnings, "geofence", "AROUND (500)", "detect", "enter,inside"));
+        MqttTestClient late = stack.subscriber(port, warnings);
 
         Stream.concat(Stream.of(ofMembers, byContent), excluded.stream()).forEach(car -> move(car, BRIDGE));
         move(late, POTSDAM);
@@ -189,7 +192,7 @@ class StandingMessagesIT {
                 BRIDGE,
                 "event-time",
                 Instant.now().minusSeconds(60).toString());
-        late.publish("trips", QOS_1, "x", "location", BRIDGE, "replayed", "true");
+        late.publish(stack.name("trips"), QOS_1, "x", "location", BRIDGE, "replayed", "true");
 
         awaitReceived(ofMembers, "{\"level\":1} R");
         awaitReceived(byContent, "{\"level\":2} R");
@@ -199,16 +202,17 @@ class StandingMessagesIT {
 
     @Test
     void shouldSendThousandsOfMessagesAfterOneMove() {
+        String topic = stack.name("scooters");
         List<String> payloads = FieldStack.numbered("", 3_000);
         payloads.stream()
                 .map(each -> publisher.publishAsync(
-                        MqttPackets.message("scooters", QOS_1, each, "entity", "scooter/" + each, "location", BRIDGE)
+                        MqttPackets.message(topic, QOS_1, each, "entity", "scooter/" + each, "location", BRIDGE)
                                 .extend()
                                 .retain(true)
                                 .build()))
                 .toList()
                 .forEach(CompletableFuture::join);
-        MqttTestClient app = stack.subscriber(stack.kafka.east.port(), "scooters", "geofence", "AROUND (500)");
+        MqttTestClient app = stack.subscriber(stack.east.port(), topic, "geofence", "AROUND (500)");
 
         move(app, POTSDAM, JUST_INSIDE, BRIDGE);
 
@@ -218,11 +222,12 @@ class StandingMessagesIT {
     }
 
     @Test
+    @OwnStack("kills an edge")
     void shouldSendAMessageAfterACrashThatHasLostTheClientsLastMove() throws Exception {
-        ChildProcess victim = stack.kafka.startEdgeProcess("victim");
+        ChildProcess victim = stack.startEdgeProcess("victim");
         MqttTestClient before =
                 stack.add(MqttTestClient.create(victim.port("mqtt"), "car")).startSession(3_600);
-        before.subscribe("warnings/#", QOS_1);
+        before.subscribe(warnings, QOS_1);
         before.subscribe("marker", QOS_1);
         move(before, BRIDGE, POTSDAM);
         // Only the first location is stored at once. The car is in Potsdam, so it does not get the warning.
@@ -231,7 +236,7 @@ class StandingMessagesIT {
         await().until(() -> before.payloads().contains("marker"));
         victim.kill();
 
-        MqttTestClient after = stack.add(MqttTestClient.create(stack.kafka.east.port(), "car"));
+        MqttTestClient after = stack.add(MqttTestClient.create(stack.east.port(), "car"));
         await().atMost(FieldStack.TIMEOUT).ignoreExceptions().until(() -> after.resumeSession(3_600));
         move(after, BRIDGE);
 
@@ -241,13 +246,12 @@ class StandingMessagesIT {
     @Test
     void shouldKeepASessionThatRoamsFromGettingItsMessagesAgain() {
         retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
-        MqttTestClient before =
-                stack.add(MqttTestClient.create(stack.kafka.west.port(), "car")).startSession(3_600);
-        before.subscribe("warnings/#", QOS_1);
+        MqttTestClient before = stack.persistentClient(stack.west.port(), "car").startSession(3_600);
+        before.subscribe(warnings, QOS_1);
         move(before, POTSDAM, BRIDGE);
         awaitReceived(before, "ice R");
 
-        MqttTestClient after = stack.add(MqttTestClient.create(stack.kafka.east.port(), "car"));
+        MqttTestClient after = stack.persistentClient(stack.east.port(), "car");
         assertThat(after.resumeSession(3_600)).isTrue();
         move(after, JUST_INSIDE);
 
@@ -256,6 +260,7 @@ class StandingMessagesIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @OwnStack("kills an edge")
     void shouldTellEachBusAboutEachDistrictThatItEnters(boolean isEdgeKilled) throws Exception {
         List<PhysicalEntity> zones = Cluster.CITY.entities().stream()
                 .filter(entity -> entity.id().value().startsWith("zone/"))
@@ -263,7 +268,7 @@ class StandingMessagesIT {
         Random random = new Random(7);
         Map<String, List<Location>> trips = new HashMap<>();
         for (int bus = 0; bus < 30; bus++) {
-            // A bus reports 20 times from each zone, so that its trip lasts until the edge is killed.
+            // A bus reports 20 times from each zone, so that it is probably still driving when the edge is killed.
             trips.put(
                     "bus" + bus,
                     random.ints(12, 0, zones.size())
@@ -279,13 +284,14 @@ class StandingMessagesIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("real-data")
+    @OwnStack("kills an edge, and changes the world")
     void shouldTellEachOfAustinsBusesAboutEachDistrictThatItEnters(boolean isEdgeKilled) throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         List<PhysicalEntity> districts = Austin.districts(austin.resolve("council-districts.geojson.gz"));
         Map<String, List<Location>> trips = Austin.day(austin).stream()
                 .collect(Collectors.groupingBy(
                         row -> row[0], Collectors.mapping(StandingMessagesIT::locationOf, Collectors.toList())));
-        stack.kafka.world.apply(ChangeSet.upsert(districts));
+        stack.world.apply(ChangeSet.upsert(districts));
 
         assertThat(driveThrough(districts, trips, isEdgeKilled)).isEqualTo(1_317);
     }
@@ -308,31 +314,39 @@ class StandingMessagesIT {
             });
         }
 
-        ChildProcess victim = isEdgeKilled ? stack.kafka.startEdgeProcess("victim") : null;
-        stack.kafka.proxy.redirect(victim == null ? stack.kafka.east.port() : victim.port("mqtt"), false);
+        ChildProcess victim = isEdgeKilled ? stack.startEdgeProcess("victim") : null;
+        stack.proxy.redirect(victim == null ? stack.east.port() : victim.port("mqtt"), false);
         Set<String> received = ConcurrentHashMap.newKeySet();
         Map<String, MqttTestClient> buses = new HashMap<>();
         for (String bus : trips.keySet()) {
-            MqttTestClient client = stack.add(MqttTestClient.builder(stack.kafka.proxy.port(), bus)
+            MqttTestClient client = stack.add(MqttTestClient.builder(stack.proxy.port(), bus)
                     .listener(warning -> received.add(bus + " " + MqttPackets.payload(warning)))
                     .reconnecting()
                     .build());
             buses.put(bus, client.startSession(3_600));
         }
         buses.values().stream()
-                .map(bus -> bus.subscribeAsync("warnings/#", 1))
+                .map(bus -> bus.subscribeAsync(warnings, 1))
                 .toList()
                 .forEach(CompletableFuture::join);
 
-        List<CompletableFuture<Void>> driving = trips.entrySet().stream()
-                .map(trip -> drive(buses.get(trip.getKey()), trip.getValue().iterator()))
-                .toList();
+        // The last quarter of each trip waits for the kill, so that some warnings are still due on the next edge.
+        CompletableFuture<Void> mayFinish = new CompletableFuture<>();
+        List<CompletableFuture<Void>> driving = new ArrayList<>();
+        trips.forEach((bus, trip) -> {
+            int stop = trip.size() * 3 / 4;
+            driving.add(drive(buses.get(bus), trip.subList(0, stop).iterator())
+                    .thenCompose(arrived -> mayFinish)
+                    .thenCompose(released -> drive(
+                            buses.get(bus), trip.subList(stop, trip.size()).iterator())));
+        });
         if (victim != null) {
             await().pollInterval(Duration.ofMillis(5)).until(() -> received.size() > expected.size() / 2);
             victim.kill();
             assertThat(received).hasSizeLessThan(expected.size());
-            stack.kafka.proxy.redirect(stack.kafka.east.port(), false);
+            stack.proxy.redirect(stack.east.port(), false);
         }
+        mayFinish.complete(null);
         CompletableFuture.allOf(driving.toArray(CompletableFuture<?>[]::new)).get(3, TimeUnit.MINUTES);
 
         await().untilAsserted(() ->

@@ -16,11 +16,8 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateAlarm;
@@ -29,18 +26,16 @@ import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.system.device.TokenIssuer;
-import io.hereabouts.testkit.kafka.TestKafka;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.exporting.GeoJsonExport;
 import io.hereabouts.world.memory.InMemoryWorld;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -55,7 +50,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,116 +57,115 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
 
 /**
  * Tests {@code /api/state}, {@code hereabouts state} and {@code /ogc} on a console without a tracker. The test writes
  * the Kafka topic {@code state} itself.
  */
-@SuppressWarnings("NullAway.Init")
 class StateApiIT {
 
     private static final long TIME = Instant.parse("2026-05-04T10:15:00Z").toEpochMilli();
-    private final Started started = new Started();
-    private final MeterRegistry metrics = new SimpleMeterRegistry();
+    private static final String SECURITY =
+            """
+            users:
+              admin: {password: '%1$s', roles: [all]}
+              state: {password: '%1$s', roles: [state]}
+              world: {password: '%1$s', roles: [world]}
+            roles:
+              all: {permissions: [read-state, read-world, read-history, administer]}
+              state: {permissions: [read-state]}
+              world: {permissions: [read-world], subscribe: [{topics: '#'}]}
+            """;
 
-    @TempDir
-    Path directory;
+    /** A console that starts after the state of two vans and a weather station has been written. */
+    private static final class ConsoleOnly extends Cluster {
 
-    private KafkaConnection kafka;
-    private TopicCatalogue topics;
-    private KafkaProducer<byte[], byte[]> tracker;
-    private InMemoryWorld world;
-    private TokenIssuer issuer;
+        final TokenIssuer issuer;
+        final KafkaProducer<byte[], byte[]> tracker;
+        final InMemoryWorld world;
+        final URI console;
+
+        ConsoleOnly(Path directory) throws Exception {
+            super(directory, 2);
+            try {
+                issuer = add(TokenIssuer.start());
+                StackSettings settings = settings(secure(SECURITY + issuer.jwtSection()));
+                try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+                    admin.create(topics.ofGeneration());
+                }
+                Map<String, Object> producer = kafka.producer("tracker");
+                producer.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topics.prefix() + "tracker");
+                tracker = add(new KafkaProducer<>(producer));
+                tracker.initTransactions();
+                write("van/1 +%", van(13.4));
+                write("van/2", van(13.5));
+                write(
+                        "weather/1",
+                        Framing.encode(new EntityState(
+                                TIME + 60_000,
+                                null,
+                                false,
+                                List.of(new StatePayload(
+                                        "air",
+                                        TIME + 20_000,
+                                        UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"),
+                                        0L,
+                                        0L,
+                                        List.of())),
+                                List.of(),
+                                List.of(),
+                                List.of())));
+                write("bad", new byte[] {1, 2, 3});
+                // Kafka completes a commit in the background, but before it accepts the next transaction. This write
+                // therefore
+                // waits for the previous commit.
+                write("unknown", null);
+
+                world = add(new InMemoryWorld(ResolutionLimits.DEFAULT));
+                world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
+                        EntityId.of("depot/1"),
+                        GeometryCodec.readWkt("POLYGON ((13.3 52.4, 13.45 52.4, 13.45 52.6, 13.3 52.6, 13.3 52.4))"),
+                        new TreeSet<>(List.of(Category.of("depot")))))));
+                world.apply(ChangeSet.upsert(
+                        IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
+                HistoryQueries history = new HistoryQueries(add(HistoryDatabase.embedded(directory)));
+                ConsoleConfig config = ConsoleConfig.of(settings, kafka, topics, Map.of());
+                console = add(Console.launch(config, world, changes -> {}, history, meters))
+                        .url();
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        void write(String entity, byte @Nullable [] value) throws Exception {
+            tracker.beginTransaction();
+            tracker.send(new ProducerRecord<>(topics.state(), 0, entity.getBytes(UTF_8), value))
+                    .get();
+            tracker.commitTransaction();
+        }
+    }
+
+    @RegisterExtension
+    static final SharedStack<ConsoleOnly> STACK = SharedStack.of(ConsoleOnly::new);
+
+    private ConsoleOnly cluster;
     private URI console;
     private ApiClient admin;
 
     @BeforeEach
-    void start() throws Exception {
-        TestKafka shared = started.add(TestKafka.shared());
-        issuer = started.add(TokenIssuer.start());
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
-                users:
-                  admin: {password: '%1$s', roles: [all]}
-                  state: {password: '%1$s', roles: [state]}
-                  world: {password: '%1$s', roles: [world]}
-                roles:
-                  all: {permissions: [read-state, read-world, read-history, administer]}
-                  state: {permissions: [read-state]}
-                  world: {permissions: [read-world], subscribe: [{topics: '#'}]}
-                """
-                                .formatted(Passwords.cheapHash("secret"))
-                        + issuer.jwtSection());
-        StackSettings settings = Settings.load(
-                Optional.empty(),
-                Map.of(
-                        "topics.prefix",
-                        shared.prefix(),
-                        "topics.partitions",
-                        "2",
-                        "console.port",
-                        "0",
-                        "security.file",
-                        security.toString()),
-                Map.of());
-        kafka = KafkaConnection.to(shared.bootstrapServers());
-        topics = Settings.topics(settings);
-        try (TopicAdmin topicAdmin = new TopicAdmin(kafka, topics)) {
-            topicAdmin.create(topics.fixed());
-            topicAdmin.create(topics.ofGeneration());
-        }
-        Map<String, Object> producer = kafka.producer("tracker");
-        producer.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, shared.prefix() + "tracker");
-        tracker = started.add(new KafkaProducer<>(producer));
-        tracker.initTransactions();
-        write("van/1 +%", van(13.4));
-        write("van/2", van(13.5));
-        write(
-                "weather/1",
-                Framing.encode(new EntityState(
-                        TIME + 60_000,
-                        null,
-                        false,
-                        List.of(new StatePayload(
-                                "air", TIME + 20_000, UTF_8.encode("{\"wind\": {\"speed\": 3.5}}"), 0L, 0L, List.of())),
-                        List.of(),
-                        List.of(),
-                        List.of())));
-        write("bad", new byte[] {1, 2, 3});
-        // Kafka completes a commit in the background, but before it accepts the next transaction. This write therefore
-        // waits for the previous commit.
-        write("unknown", null);
-
-        world = started.add(new InMemoryWorld(ResolutionLimits.DEFAULT));
-        world.apply(ChangeSet.upsert(List.of(new PhysicalEntity(
-                EntityId.of("depot/1"),
-                GeometryCodec.readWkt("POLYGON ((13.3 52.4, 13.45 52.4, 13.45 52.6, 13.3 52.6, 13.3 52.4))"),
-                new TreeSet<>(List.of(Category.of("depot")))))));
-        world.apply(ChangeSet.upsert(
-                IntStream.range(10, 45).mapToObj(StateApiIT::road).toList()));
-        HistoryQueries history = new HistoryQueries(started.add(HistoryDatabase.embedded(directory)));
-        console = started.add(Console.launch(
-                        ConsoleConfig.of(settings, kafka, Settings.topics(settings), Map.of()),
-                        world,
-                        changes -> {},
-                        history,
-                        metrics))
-                .url();
+    void logIn() throws Exception {
+        cluster = STACK.get();
+        console = cluster.console;
         admin = as("admin");
     }
 
-    @AfterEach
-    void stop() {
-        started.close();
-    }
-
     @Test
+    @OwnStack("needs a console that has just started")
     void shouldAnswerWithWhatWasWrittenBeforeTheConsoleStarted() throws Exception {
         JsonNode van = admin.expect(200, "GET", "state/van%2F1%20%2B%25", "");
         JsonNode nearest = admin.expect(200, "GET", "state?near=13.51,52.5&limit=1", "");
@@ -191,34 +184,38 @@ class StateApiIT {
         assertThat(nearest.at("/features/0/properties/distance").asInt()).isEqualTo(679);
         assertThat(second.findValuesAsText("id")).containsExactly("van/1 +%");
         assertThat(inDepot.findValuesAsText("id")).containsExactly("van/1 +%");
-        assertThat(metrics.counter("hereabouts.console.state.bad.records").count())
+        assertThat(cluster.meters
+                        .counter("hereabouts.console.state.bad.records")
+                        .count())
                 .isOne();
     }
 
     @Test
     void shouldFollowCommittedRecordsOnly() throws Exception {
-        tracker.beginTransaction();
-        tracker.send(new ProducerRecord<>(topics.state(), 0, "bus/aborted".getBytes(UTF_8), van(1)))
+        cluster.tracker.beginTransaction();
+        cluster.tracker
+                .send(new ProducerRecord<>(cluster.topics.state(), 0, "bus/aborted".getBytes(UTF_8), van(1)))
                 .get();
-        tracker.abortTransaction();
-        write("bus/1", van(1));
+        cluster.tracker.abortTransaction();
+        cluster.write("bus/1", van(1));
 
         await().untilAsserted(() -> admin.expect(200, "GET", "state/bus%2F1", ""));
         admin.expect(404, "GET", "state/bus%2Faborted", "");
 
-        write("bus/1", null);
+        cluster.write("bus/1", null);
 
         await().untilAsserted(() -> admin.expect(404, "GET", "state/bus%2F1", ""));
     }
 
     @Test
+    @OwnStack("leaves unread publications, which every later answer would report")
     void shouldPublishRequestsToForgetAndSayThatNoTrackerReadsThem() throws Exception {
         admin.expect(204, "DELETE", "state/bus%2F9", "");
         assertThat(command("--forget", "--prefix", "van/", "--limit", "9")).isEqualTo("forgot 2 entities\n");
         assertThat(command("--forget", "--prefix", "van/")).isEqualTo("forgot 2 entities\n");
 
         List<String> forgotten = new ArrayList<>();
-        TopicReader.readAll(kafka, topics.publications(), record -> {
+        TopicReader.readAll(cluster.kafka, cluster.topics.publications(), record -> {
             assertThat(new String(record.value(), UTF_8)).contains(TrackerTopics.FORGET);
             forgotten.add(new String(record.key(), UTF_8));
         });
@@ -252,7 +249,9 @@ class StateApiIT {
     @Test
     void shouldCountAndSelectAlarmedAndSilentEntities() throws Exception {
         List<StateAlarm> alarms = List.of(new StateAlarm("warm", null, TIME));
-        write("freezer/1", Framing.encode(new EntityState(TIME, null, false, List.of(), List.of(), List.of(), alarms)));
+        cluster.write(
+                "freezer/1",
+                Framing.encode(new EntityState(TIME, null, false, List.of(), List.of(), List.of(), alarms)));
         await().untilAsserted(() -> admin.expect(200, "GET", "state/freezer%2F1", ""));
 
         JsonNode alarmed = admin.expect(200, "GET", "state?alarmed=true", "");
@@ -264,6 +263,9 @@ class StateApiIT {
                 .doesNotContain("weather/1");
         assertThat(command("--silent")).contains("van/2", "2 entities; ").doesNotContain("freezer/1");
         admin.expect(400, "GET", "state?alarmed=yes", "");
+
+        cluster.write("freezer/1", null);
+        await().untilAsserted(() -> admin.expect(404, "GET", "state/freezer%2F1", ""));
     }
 
     @Test
@@ -299,10 +301,10 @@ class StateApiIT {
 
     @Test
     void shouldGiveGdalWhatAnExportHas() throws Exception {
-        Path export = directory.resolve("roads.geojson");
+        Path export = cluster.directory.resolve("roads.geojson");
         try (var out = new GeoJsonExport(Files.newBufferedWriter(export), GeoJsonExport.Form.COLLECTION)) {
             List<PhysicalEntity> entities = new ArrayList<>();
-            world.scan(entities::add);
+            cluster.world.scan(entities::add);
             for (PhysicalEntity entity : entities) {
                 if (entity.isA(Category.of("main road"))) {
                     out.write(entity);
@@ -331,7 +333,7 @@ class StateApiIT {
     @Test
     void shouldLetGdalCopyTheWorldIntoAGeoPackageWithoutWarnings() throws Exception {
         Gdal gdal = gdalAs("world");
-        String file = directory.resolve("city.gpkg").toString();
+        String file = cluster.directory.resolve("city.gpkg").toString();
 
         assertThat(gdal.ogr2ogr(
                         "-nlt",
@@ -352,8 +354,8 @@ class StateApiIT {
         Gdal gdal = new Gdal(Map.of(
                 "GDAL_HTTP_HEADER_FILE",
                 Files.writeString(
-                                directory.resolve("headers"),
-                                "Authorization: Bearer " + issuer.token("gis", "state") + "\n")
+                                cluster.directory.resolve("headers"),
+                                "Authorization: Bearer " + cluster.issuer.token("gis", "state") + "\n")
                         .toString()));
 
         assertThat(gdal.ogrinfo("-oo", "PAGE_SIZE=1", ogc(), "state"))
@@ -509,13 +511,6 @@ class StateApiIT {
                 List.of(new StateGeofence("depots", "depot/1", TIME, false)),
                 List.of("vans"),
                 List.of(new StateAlarm("speeding", "depot/1", TIME))));
-    }
-
-    private void write(String entity, byte @Nullable [] value) throws Exception {
-        tracker.beginTransaction();
-        tracker.send(new ProducerRecord<>(topics.state(), 0, entity.getBytes(UTF_8), value))
-                .get();
-        tracker.commitTransaction();
     }
 
     /** Runs {@code hereabouts state}, and returns its standard output. */

@@ -62,6 +62,10 @@ final class TileServer implements AutoCloseable {
         return List.copyOf(requests);
     }
 
+    void clearRequests() {
+        requests.clear();
+    }
+
     @Override
     public void close() {
         server.stop(0);

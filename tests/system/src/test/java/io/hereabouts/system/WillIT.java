@@ -13,7 +13,6 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5WillPublish;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.WillHeader;
@@ -21,19 +20,19 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.Ack;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
+import io.hereabouts.testkit.stack.OwnStack;
+import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,29 +42,24 @@ class WillIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final long FOREVER = 0xFFFF_FFFFL;
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    static final SharedStack<TwoEdges> STACK = SharedStack.of(TwoEdges::new);
 
-    private final Started ofTest = new Started();
     private TwoEdges stack;
-    private final String topic = "wills/device";
+    private String topic;
     private final List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
 
     /** Subscribes a listener on edge west to a neighborhood that contains the wills' entity. */
     @BeforeEach
-    void startStack() throws Exception {
-        stack = new TwoEdges(directory);
+    void subscribeListener() {
+        stack = STACK.get();
+        topic = stack.name("wills/device");
 
-        MqttTestClient listener = ofTest.add(MqttTestClient.connected(stack.west.port(), "listener", received::add));
+        MqttTestClient listener =
+                stack.add(MqttTestClient.connected(stack.west.port(), stack.name("listener"), received::add));
         assertThat(listener.subscribeAsync(topic, 2, TwoEdges.neighborhood(), "here")
                         .join())
                 .isEqualTo(Ack.granted(2));
-    }
-
-    @AfterEach
-    void stopStack() {
-        ofTest.close();
-        stack.close();
     }
 
     private List<String> received() {
@@ -82,8 +76,16 @@ class WillIT {
                 .build();
     }
 
+    /** Returns a client that is not connected yet, and is closed after the test. */
+    private MqttTestClient create(int port, String id) {
+        return stack.add(MqttTestClient.create(port, stack.name(id)));
+    }
+
     private MqttTestClient connect(int port, String id, Mqtt5WillPublish will, boolean cleanStart, long expiry) {
-        MqttTestClient client = MqttTestClient.create(port, id);
+        if (expiry > 0) {
+            stack.endSessionAfterTest(stack.name(id));
+        }
+        MqttTestClient client = create(port, id);
         client.async()
                 .connect(Mqtt5Connect.builder()
                         .cleanStart(cleanStart)
@@ -99,7 +101,7 @@ class WillIT {
      * publications.
      */
     private void assertReceivedOnly(String... wills) {
-        MqttTestClient marker = ofTest.add(MqttTestClient.connected(stack.east.port(), "marker-" + topic.hashCode()));
+        MqttTestClient marker = stack.client(stack.east.port(), "marker");
         assertThat(marker.publishAsync(topic, 1, "marker", TwoEdges.neighbor()).join())
                 .isEqualTo(Ack.SUCCESS);
         await().atMost(SOON).until(() -> received().contains("marker"));
@@ -115,17 +117,17 @@ class WillIT {
 
     private List<String> storedWills(String client) {
         return CompactedView.sessions(stack.kafka, stack.topics, SessionKey.WILL_PREFIX).stream()
-                .filter(key -> key.contains(client))
+                .filter(key -> key.contains(stack.name(client)))
                 .toList();
     }
 
     @Test
     void shouldPublishTheWillOfALostConnectionAsItWasAsked() {
-        MqttTestClient plain = MqttTestClient.create(stack.east.port(), "plain");
+        MqttTestClient plain = create(stack.east.port(), "plain");
         plain.connect();
         plain.subscribe(topic, MqttQos.AT_LEAST_ONCE);
         for (MqttQos qos : MqttQos.values()) {
-            MqttTestClient.create(stack.proxy.port(), "mourner")
+            create(stack.proxy.port(), "mourner")
                     .async()
                     .connect(Mqtt5Connect.builder()
                             .willPublish(Mqtt5WillPublish.builder()
@@ -191,7 +193,7 @@ class WillIT {
     /** The connection stays open, but the edge receives nothing for one and a half Keep Alive intervals. */
     @Test
     void shouldPublishWhenTheKeepAliveRunsOut() {
-        MqttTestClient silent = MqttTestClient.create(stack.proxy.port(), "silent");
+        MqttTestClient silent = create(stack.proxy.port(), "silent");
         silent.async()
                 .connect(Mqtt5Connect.builder()
                         .keepAlive(1)
@@ -201,6 +203,7 @@ class WillIT {
         stack.proxy.blackhole();
         await().atMost(SOON).untilAsserted(() -> assertThat(received()).containsExactly("silent"));
         stack.proxy.cut();
+        stack.proxy.restore();
     }
 
     @Test
@@ -209,7 +212,7 @@ class WillIT {
         stack.proxy.cut();
         assertThat(storedWills("returns")).as("kept while it waits").hasSize(1);
         stack.proxy.restore();
-        MqttTestClient returned = MqttTestClient.create(stack.proxy.port(), "returns");
+        MqttTestClient returned = create(stack.proxy.port(), "returns");
         assertThat(returned.resumeSession(0)).isTrue();
         assertNoWillStored();
         assertReceivedOnly();
@@ -223,7 +226,7 @@ class WillIT {
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(2_000);
         await().atMost(SOON).until(() -> received().contains("with the session"));
         assertThat(received()).doesNotContain("before the new one");
-        MqttTestClient cleanStart = MqttTestClient.create(stack.east.port(), "anew");
+        MqttTestClient cleanStart = create(stack.east.port(), "anew");
         cleanStart.connect();
         await().atMost(SOON).until(() -> received().contains("before the new one"));
         cleanStart.disconnect();
@@ -249,7 +252,7 @@ class WillIT {
     @ParameterizedTest
     @ValueSource(longs = {0, 3600})
     void shouldPublishOnlyAnUndelayedWillWhenAnotherEdgeResumesTheSession(long delaySeconds) {
-        String id = "mover-" + delaySeconds;
+        String id = "mover";
         connect(stack.east.port(), id, will("left east", delaySeconds), true, FOREVER);
 
         MqttTestClient moved = connect(stack.west.port(), id, will("left west", 0), false, 0);
@@ -270,7 +273,7 @@ class WillIT {
                         "-t",
                         "nothing",
                         "-i",
-                        "mosquitto",
+                        stack.name("mosquitto"),
                         "--will-topic",
                         topic,
                         "--will-payload",
@@ -307,7 +310,7 @@ class WillIT {
     private void assertRetained(String... payloads) {
         await().atMost(SOON).untilAsserted(() -> {
             List<Mqtt5Publish> received = new CopyOnWriteArrayList<>();
-            try (MqttTestClient late = MqttTestClient.connected(stack.west.port(), "late", received::add)) {
+            try (MqttTestClient late = MqttTestClient.connected(stack.west.port(), stack.name("late"), received::add)) {
                 assertThat(late.subscribeAsync(topic, 1, TwoEdges.neighborhood(), "here")
                                 .join())
                         .isEqualTo(Ack.granted(1));
@@ -358,6 +361,7 @@ class WillIT {
     }
 
     @Test
+    @OwnStack("stops an edge")
     void shouldPublishTheWillsOfAnEdgeThatStops() {
         Edge stops = stack.startEdge("stops");
         connect(stops.port(), "connected", will("connected", 0), true, 0);
@@ -366,9 +370,7 @@ class WillIT {
 
         stops.close();
 
-        assertThat(ofTest.add(MqttTestClient.create(stack.east.port(), "moves on"))
-                        .resumeSession(0))
-                .isTrue();
+        assertThat(create(stack.east.port(), "moves on").resumeSession(0)).isTrue();
         assertNoWillStored();
         assertReceivedOnly("connected", "patient");
         assertThat(withWillHeader()).containsOnly("connected", "patient");

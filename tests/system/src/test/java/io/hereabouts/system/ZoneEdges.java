@@ -21,7 +21,7 @@ import org.locationtech.jts.geom.GeometryFactory;
  * A stack with the edges east and west. The world has a zone that contains the sensors {@code sensor/0},
  * {@code sensor/1} and so on. {@code sensor/out} is outside the zone, and at first so is {@code sensor/mover}.
  */
-final class ZoneEdges implements AutoCloseable {
+final class ZoneEdges extends Cluster {
 
     /** The number of sensors that are always in the zone. */
     static final int SENSORS = 4;
@@ -32,19 +32,18 @@ final class ZoneEdges implements AutoCloseable {
     private static final GeometryFactory GEOMETRY = new GeometryFactory();
 
     private final AtomicInteger clients = new AtomicInteger();
-    private final Cluster cluster;
     private final EmbeddedStack stack;
     private final WorldTarget world;
     private final int westPort;
 
     ZoneEdges(Path directory) throws Exception {
-        cluster = new Cluster(directory);
+        super(directory);
         try {
-            stack = cluster.startStack(entities());
-            world = cluster.add(stack.wiring().worldTarget());
-            westPort = cluster.startEdge("west").port();
+            stack = startStack(entities());
+            world = add(stack.wiring().worldTarget());
+            westPort = startEdge("west").port();
         } catch (Exception e) {
-            cluster.close();
+            close();
             throw e;
         }
     }
@@ -74,11 +73,11 @@ final class ZoneEdges implements AutoCloseable {
     }
 
     RetainedClient east() {
-        return new RetainedClient(stack.mqttPort(), "east-" + clients.incrementAndGet());
+        return new RetainedClient(stack.mqttPort(), name("east-" + clients.incrementAndGet()));
     }
 
     RetainedClient west() {
-        return new RetainedClient(westPort, "west-" + clients.incrementAndGet());
+        return new RetainedClient(westPort, name("west-" + clients.incrementAndGet()));
     }
 
     /** Moves {@code sensor/mover} into the zone or out of it. */
@@ -90,16 +89,11 @@ final class ZoneEdges implements AutoCloseable {
     /** Returns, in record order, whether each record in {@code retained} for this topic name and entity has a value. */
     List<Boolean> retained(String topic, String entity) {
         String key = new String(new RetainedKey(topic, entity).bytes(), StandardCharsets.UTF_8);
-        return TopicValues.of(cluster.kafka, cluster.topics.retained()).getOrDefault(key, List.of());
+        return TopicValues.of(kafka, topics.retained()).getOrDefault(key, List.of());
     }
 
     /** Returns for each key in {@code publications}, in record order, whether each record has a value. */
     Collection<List<Boolean>> publications() {
-        return TopicValues.of(cluster.kafka, cluster.topics.publications()).values();
-    }
-
-    @Override
-    public void close() {
-        cluster.close();
+        return TopicValues.of(kafka, topics.publications()).values();
     }
 }

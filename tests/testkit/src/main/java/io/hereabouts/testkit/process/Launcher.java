@@ -27,7 +27,9 @@ public final class Launcher {
 
     private static final String INSTALLATION = "cli/target/hereabouts";
     private static final String ERROR_PREFIX = "hereabouts: ";
-    private static final Pattern READY = Pattern.compile("\\w+ ready\\b|console: ");
+
+    private static final Pattern READY = Pattern.compile("\\w+ ready[:;]|console: ");
+
     private static final Map<String, Pattern> PORTS = Map.of(
             "mqtt", Pattern.compile("MQTT on [\\w.]+:(\\d+)"),
             "kafka", Pattern.compile("Kafka on [\\w.]+:(\\d+)"),
