@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,12 +22,15 @@ class PromisesTest {
 
     private static final Path ROOT = Path.of("../..");
     private static final Pattern GUARD = Pattern.compile("`(\\w+(?:Test|IT|Contract|Conformance))(?:#(\\w+))?`");
+    private static final Pattern DATA_SET = Pattern.compile("PublishedData\\.require|StationStatus\\.ofOslo");
+
+    /** The name of a method of a top-level class, and the rest of that method. */
+    private static final Pattern METHOD = Pattern.compile("(?ms)^    \\w[^\\n=(]* (\\w+)\\((.*?)^    }");
 
     @Test
     void shouldNameOnlyTestsThatRunByDefault() throws IOException {
         List<Path> sources = testSources();
-        List<MatchResult> guards =
-                GUARD.matcher(read("tests/README.md")).results().toList();
+        List<MatchResult> guards = GUARD.matcher(promises()).results().toList();
         List<String> missing = new ArrayList<>();
         for (MatchResult guard : guards) {
             boolean runs = false;
@@ -36,11 +44,45 @@ class PromisesTest {
             }
         }
 
-        assertThat(guards)
-                .map(MatchResult::group)
-                .isNotEmpty()
-                .containsAll(find("(`\\w+#\\w+`)", read("tests/README.md")));
+        assertThat(guards).map(MatchResult::group).isNotEmpty().containsAll(find("(`\\w+#\\w+`)", promises()));
         assertThat(missing).as("tests that do not exist, or that have a tag").isEmpty();
+    }
+
+    /** On GitHub, CI has no data sets, and skips the tests that need them. */
+    @Test
+    void shouldNameNoTestThatNeedsADataSet() throws IOException {
+        List<Path> sources = testSources();
+        List<String> needingData = new ArrayList<>();
+        for (MatchResult guard : GUARD.matcher(promises()).results().toList()) {
+            for (Path source : sources) {
+                if (source.endsWith(guard.group(1) + ".java") && readsDataSet(code(source), guard.group(2))) {
+                    needingData.add(guard.group());
+                }
+            }
+        }
+
+        assertThat(needingData).isEmpty();
+    }
+
+    /**
+     * Tests whether a method reads a data set, either itself or through other methods of its class. Without a method,
+     * tests the whole class.
+     */
+    private static boolean readsDataSet(String code, String method) {
+        if (method == null) {
+            return DATA_SET.matcher(code).find();
+        }
+        Map<String, String> unvisited = new HashMap<>();
+        METHOD.matcher(code).results().forEach(each -> unvisited.merge(each.group(1), each.group(2), String::concat));
+        Deque<String> called = new ArrayDeque<>(List.of(method));
+        while (!called.isEmpty()) {
+            String body = Objects.requireNonNullElse(unvisited.remove(called.pop()), "");
+            if (DATA_SET.matcher(body).find()) {
+                return true;
+            }
+            called.addAll(find("(?<![\\w.])(\\w+)\\(", body));
+        }
+        return false;
     }
 
     @Test
@@ -51,7 +93,7 @@ class PromisesTest {
         List<String> attackers = find("(?m)^### (An? .+)", section(read("SECURITY.md"), "Threat model"));
 
         assertThat(List.of(guarantees, papers, attackers)).noneMatch(List::isEmpty);
-        String page = read("tests/README.md");
+        String page = promises();
         assertThat(find("(?m)^- \\*\\*(.+?)\\*\\*", page))
                 .containsAll(guarantees)
                 .containsAll(papers);
@@ -107,6 +149,12 @@ class PromisesTest {
             }
         }
         return sources;
+    }
+
+    /** Returns the page without its last section, which also names tests outside CI. */
+    private static String promises() throws IOException {
+        String page = read("tests/README.md");
+        return page.substring(0, page.indexOf("\n## What the tests replace\n"));
     }
 
     private static String section(String page, String heading) {
