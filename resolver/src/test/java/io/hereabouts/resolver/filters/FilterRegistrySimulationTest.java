@@ -36,11 +36,14 @@ class FilterRegistrySimulationTest {
     private static final int STEPS = 400;
     private static final long RETRY = 80_000;
 
+    /** Seeds of rare interleavings in which an interest is accepted rightly, although its reference is missing. */
+    private static final long[] RARE = {414, 3_631_189_307_218_053_231L};
+
     static LongStream seeds() {
         long seed = Long.getLong("hereabouts.resolver.seed", new Random().nextLong());
         System.out.println("FilterRegistrySimulationTest: random seed " + seed);
         return LongStream.concat(
-                LongStream.rangeClosed(1, Long.getLong("hereabouts.resolver.seeds", 50)), LongStream.of(seed));
+                LongStream.rangeClosed(1, Long.getLong("hereabouts.resolver.seeds", 50)), LongStream.concat(LongStream.of(RARE), LongStream.of(seed)));
     }
 
     @ParameterizedTest

@@ -46,6 +46,10 @@ final class SimulatedOwner {
     private final Set<NeighborhoodId> strict = new HashSet<>();
     /** The interests that this owner has restored or accepted, and that were not withdrawn. */
     private final Set<Interest> admitted = new HashSet<>();
+    /** For each interest, the offset of the last withdrawal that this owner has read. */
+    private final Map<Interest, Long> withdrawals = new HashMap<>();
+    /** For each neighborhood that this owner has resolved, the world version of its last resolution. */
+    private final Map<NeighborhoodId, Long> resolvedVersions = new HashMap<>();
     /** For each running resolution, the number of times that it was restarted. */
     private final Map<NeighborhoodId, Integer> overtaken = new HashMap<>();
 
@@ -134,6 +138,7 @@ final class SimulatedOwner {
             unfinished.remove(offset);
         } else {
             admitted.remove(interest);
+            withdrawals.put(interest, offset);
             perform(registry.leave(interest, input, now), writes);
         }
     }
@@ -184,6 +189,7 @@ final class SimulatedOwner {
                 .anyMatch(again -> again.neighborhood().equals(id))) {
             overtaken.merge(id, 1, Integer::sum);
         } else {
+            resolvedVersions.put(id, found.worldVersion());
             filters.installed(id, decision.writes().size() <= writes ? found.worldVersion() : 0);
         }
         perform(decision, writes);
@@ -261,7 +267,9 @@ final class SimulatedOwner {
             assertIsRefusedRightly(reply.request());
         } else {
             assertHasWhatWasTold(interest.neighborhood());
-            if (admitted.add(interest)) {
+            // A request that precedes a withdrawal can be answered after it, while the interest still exists.
+            boolean isWithdrawn = input != null && input.offset() < withdrawals.getOrDefault(interest, -1L);
+            if (!isWithdrawn && admitted.add(interest)) {
                 assertIsAdmittedRightly(interest.neighborhood());
             }
         }
@@ -277,7 +285,8 @@ final class SimulatedOwner {
     }
 
     private void assertIsAdmittedRightly(NeighborhoodId id) {
-        long known = Math.max(checked, registry.appliedVersion());
+        // The lookup of references tells nothing about a neighborhood that this owner has resolved itself.
+        long known = Math.max(resolvedVersions.getOrDefault(id, checked), registry.appliedVersion());
         if (!id.isEverywhere() && world.referenceChanged(id) <= known && overtaken.getOrDefault(id, 0) < 3) {
             assertThat(world.lacksReference(id))
                     .as("the reference of %s, which somebody new got, is gone", id)
