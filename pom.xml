@@ -568,10 +568,11 @@
       </build>
     </profile>
     <profile>
-      <!-- ./verify full uses this profile, and selects the tags of the integration tests that CI leaves out. -->
+      <!-- ./verify full uses this profile, and sets full.tags to the tags of the part that it runs. -->
       <id>full</id>
       <properties>
         <unit.tags>slow</unit.tags>
+        <it.tags>${full.tags}</it.tags>
         <it.excluded.tags>docker,helm</it.excluded.tags>
         <it.timeout.seconds>7200</it.timeout.seconds>
         <errorprone.scope>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*</errorprone.scope>
