@@ -146,12 +146,6 @@ public class EdgeStack extends TestStack {
         return client(edge.port(), name);
     }
 
-    /** Ends the session of this client id after the test, by a Clean Start without credentials. */
-    void endSessionAfterTest(Edge edge, String clientId) {
-        add((AutoCloseable)
-                () -> MqttTestClient.connected(edge.port(), clientId).close());
-    }
-
     /** Returns a descriptor with one stage that selects detectors by the given reference. */
     static String descriptor(String reference) {
         return "{\"stages\":[{\"references\":[\"" + reference + "\"],\"categories\":[\"detector\"]}]}";

@@ -318,7 +318,7 @@ class RefusalsIT {
     @Test
     void shouldAcceptAPacketIdAgainInANewSession() throws Exception {
         int before = stack.records(stack.topics.publications()).size();
-        stack.endSessionAfterTest(edge, "anew");
+        stack.endSessionAfterTest(edge.port(), "anew");
         byte[] sessionExpiry = {0x11, 0, 0, 0, 60};
         List<Integer> answers = new ArrayList<>();
         for (int session = 0; session < 3; session++) {
@@ -345,7 +345,7 @@ class RefusalsIT {
     void shouldForgetThePacketIdOfARefusedQos2(String topic, String entity, String payload, int code) throws Exception {
         int before = stack.records(stack.topics.publications()).size();
         List<Integer> answers = new ArrayList<>();
-        stack.endSessionAfterTest(edge, "in session");
+        stack.endSessionAfterTest(edge.port(), "in session");
         for (int attempt = 0; attempt < 3; attempt++) {
             answers.add(
                     attempt < 2

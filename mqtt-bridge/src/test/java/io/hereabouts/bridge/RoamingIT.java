@@ -201,7 +201,7 @@ class RoamingIT {
 
     @Test
     void shouldMoveTheSessionOfMqtt311() {
-        stack.endSessionAfterTest(west, "old");
+        stack.endSessionAfterTest(west.port(), "old");
         Mqtt3BlockingClient atEast = mqtt3(east);
         atEast.connectWith().cleanSession(false).send();
         atEast.subscribeWith().topicFilter("old").qos(QOS_1).send();

@@ -118,7 +118,7 @@ class SubscribeIT {
     @Test
     void shouldAnswerAPingWhileASubscribeWaits() throws IOException {
         pipeline.sendApplied = false;
-        stack.endSessionAfterTest(edge, "c");
+        stack.endSessionAfterTest(edge.port(), "c");
         try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
             client.subscribe(RawMqtt.userProperties(1, "neighborhood", ONE), topic, 1);
             await().until(() -> !pipeline.interests().isEmpty());
@@ -134,7 +134,7 @@ class SubscribeIT {
     /** An application sends this sequence of packets when its user moves the view of a map. */
     @Test
     void shouldServeSubscriptionsThatFollowAnUnsubscribeWithoutAWait() throws IOException {
-        stack.endSessionAfterTest(edge, "c");
+        stack.endSessionAfterTest(edge.port(), "c");
         try (RawMqtt client = RawMqtt.withSession(edge.port(), "c")) {
             client.unsubscribeAndSubscribe("before", "neighborhood", Map.of(topic + "/1", ONE, topic + "/2", TWO));
 

@@ -201,7 +201,7 @@ class UnusualSubscribersIT {
     }
 
     private RawMqtt reader(byte[] properties) throws IOException {
-        stack.endSessionAfterTest(edge, "r");
+        stack.endSessionAfterTest(edge.port(), "r");
         RawMqtt reader = new RawMqtt(edge.port());
         reader.connect(new byte[] {'r'}, "", "", properties, /* cleanStart= */ false);
         assertThat(reader.reason()).isZero();

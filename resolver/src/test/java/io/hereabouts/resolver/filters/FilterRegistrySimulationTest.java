@@ -43,7 +43,8 @@ class FilterRegistrySimulationTest {
         long seed = Long.getLong("hereabouts.resolver.seed", new Random().nextLong());
         System.out.println("FilterRegistrySimulationTest: random seed " + seed);
         return LongStream.concat(
-                LongStream.rangeClosed(1, Long.getLong("hereabouts.resolver.seeds", 50)), LongStream.concat(LongStream.of(RARE), LongStream.of(seed)));
+                LongStream.rangeClosed(1, Long.getLong("hereabouts.resolver.seeds", 50)),
+                LongStream.concat(LongStream.of(RARE), LongStream.of(seed)));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.testkit.process.Launcher;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +22,7 @@ class DocumentationIT {
     private static final String CONSOLE = "http://127.0.0.1:8080/";
 
     /** Turns off the optimizing compiler, which would take half of the CPU time of these short runs. */
-    private static final Map<String, String> QUICK_JVM = Map.of("HEREABOUTS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    private static final Map<String, String> QUICK_JVM = Map.of("HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS);
 
     @TempDir
     static Path checkout;

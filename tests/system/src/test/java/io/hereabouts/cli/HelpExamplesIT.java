@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,7 +113,9 @@ class HelpExamplesIT {
         run("world stats", "detector");
         run("world export", "entities exported");
         Path parking = Files.writeString(home.resolve("parking.csv"), "id,lon,lat\n7,13.4,52.5\n8,13.5,52.5\n");
-        CommandResult.of(new String[] {"world", "import", parking.toString(), "--kafka=127.0.0.1:" + kafkaPort});
+        CommandResult imported = CommandResult.of(
+                new String[] {"world", "import", parking.toString(), "--kafka=127.0.0.1:" + kafkaPort});
+        assertThat(imported.code()).as(imported.err()).isZero();
         run("world delete", "2 entities deleted");
         run("resolve", "detector/1");
         run("rules check", "the rules are valid");
@@ -251,7 +254,7 @@ class HelpExamplesIT {
     private ShellCommand type(String name) throws IOException {
         CommandLine command = commands;
         for (String word : name.split(" ", -1)) {
-            command = command.getSubcommands().get(word);
+            command = Objects.requireNonNull(command.getSubcommands().get(word), name);
         }
         String line = firstExample(command);
         executed.add(line);

@@ -27,7 +27,7 @@ class PlainEnvironmentIT {
                 .environment(Map.of("LC_ALL", "C"))
                 .start()) {
             assertThat(process.awaitExit(TIMEOUT)).isZero();
-            assertThat(process.output()).contains("1 stra\u00dfe");
+            assertThat(process.output()).contains("1  stra\u00dfe");
         }
     }
 

@@ -47,7 +47,7 @@ class UpgradeIT {
     private static final String OLD_COMMIT = "83847971278485ece75bf0f22392a297306226f4";
 
     private static final Path OLD_INSTALLATION =
-            Path.of("target", "hereabouts-" + OLD_VERSION).toAbsolutePath();
+            Path.of("target", "installation-" + OLD_VERSION).toAbsolutePath();
     private static final Path ROOT = Path.of("../..").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long SESSION_SECONDS = 3_600;

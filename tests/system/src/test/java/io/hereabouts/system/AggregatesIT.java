@@ -108,9 +108,7 @@ class AggregatesIT {
         stack = cluster.startStack(world);
         subscribe("office", results);
         gateway = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway"));
-        victim = cluster.add(cluster.jvm("tracker", Cluster.QUICK_FAILOVER)
-                .settings(Map.of("data", directory.resolve("victim")))
-                .start());
+        victim = cluster.startTrackerToKill();
         victim.awaitReady();
         stack.startTracker(cluster.meters);
     }

@@ -72,9 +72,7 @@ class AgreementIT implements Agreement.Api {
         office.subscribe("$hereabouts/aggregates/#", AT_LEAST_ONCE);
         office.subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
         replay = cluster.add(MqttTestClient.connected(stack.mqttPort(), "replay"));
-        victim = cluster.add(cluster.jvm("tracker", Cluster.QUICK_FAILOVER)
-                .settings(Map.of("data", directory.resolve("victim")))
-                .start());
+        victim = cluster.startTrackerToKill();
         api = new ApiClient(stack.startConsole(cluster.meters).url(), "Content-Type", "application/json");
         victim.awaitReady();
     }

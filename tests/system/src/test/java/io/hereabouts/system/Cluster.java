@@ -54,9 +54,6 @@ class Cluster extends TestStack {
     /** The hash is computed once, so that replacing the security file changes no user's password. */
     private static final String PASSWORD_HASH = Passwords.cheapHash("secret");
 
-    /** A setting for a tracker that a test kills, so that its successor takes over after 4 s instead of 10 s. */
-    static final String QUICK_FAILOVER = "kafka.settings.consumer.session.timeout.ms=4000";
-
     final KafkaConnection kafka;
     final TopicCatalogue topics;
 
@@ -205,6 +202,19 @@ class Cluster extends TestStack {
     final ChildProcess startEdgeProcess(String id, String... settings) {
         return add(jvm("edge", settings)
                 .settings(Map.of("edge.id", id, "data", directory.resolve(id)))
+                .start());
+    }
+
+    /**
+     * Starts a tracker in a child process, for a test that kills it. Its successor then takes over after 4 s instead of
+     * 10 s. Does not wait until the tracker is ready.
+     */
+    final ChildProcess startTrackerToKill(String... settings) {
+        return add(jvm("tracker", settings)
+                .settings(Map.of(
+                        "data", directory.resolve("victim"),
+                        "kafka.settings.consumer.session.timeout.ms", 4_000,
+                        "kafka.settings.consumer.heartbeat.interval.ms", 500))
                 .start());
     }
 

@@ -122,12 +122,10 @@ class ConsolePageIT {
                     .isEmpty());
         }
 
-        /** Allows connections and sessions, because the console stays connected for a minute after it has published. */
+        /** The console stays connected for a minute after it has published. */
         @Override
-        protected List<String> leftovers() {
-            return super.leftovers().stream()
-                    .filter(leftover -> leftover.startsWith("hereabouts.edge.retained"))
-                    .toList();
+        protected boolean hasLastingClients() {
+            return true;
         }
     }
 

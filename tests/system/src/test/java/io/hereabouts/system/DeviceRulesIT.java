@@ -409,7 +409,7 @@ class DeviceRulesIT {
 
     /** Returns a client id whose session is ended after the test. */
     private String persistentId(String name) {
-        var unused = cluster.persistentClient(cluster.port, name);
+        cluster.endSessionAfterTest(cluster.port, cluster.name(name));
         return cluster.name(name);
     }
 

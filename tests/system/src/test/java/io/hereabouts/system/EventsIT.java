@@ -211,7 +211,7 @@ class EventsIT {
 
     @Test
     void shouldFollowARoamingSession() throws Exception {
-        stack.endSessionAfterTest(stack.name("office"));
+        stack.endSessionAfterTest(stack.east.port(), stack.name("office"));
         roam(stack.east.port(), stack.west.port());
     }
 

@@ -82,7 +82,7 @@ class FieldStack extends TwoEdges {
 
     FieldEdge launch(Clock clock, String id, String... more) throws Exception {
         if (Stream.of(more).anyMatch(setting -> setting.startsWith(uplink()))) {
-            endSessionAfterTest(relayId(id));
+            endSessionAfterTest(east.port(), relayId(id));
         }
         return add(FieldEdge.launch(
                 FieldConfig.of(Settings.load(Optional.empty(), fieldSettings(id, more), Map.of())),

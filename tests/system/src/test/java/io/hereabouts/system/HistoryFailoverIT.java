@@ -132,9 +132,7 @@ class HistoryFailoverIT {
             "world.postgis.password=" + database.password()
         };
         startStack(input, settings);
-        ChildProcess victim = cluster.add(cluster.jvm("tracker", settings)
-                .arguments("--set", Cluster.QUICK_FAILOVER)
-                .start());
+        ChildProcess victim = cluster.startTrackerToKill(settings);
         startConsole();
         killWhileRecording(victim, input.part(0, 4));
         stack.startTracker(cluster.meters);

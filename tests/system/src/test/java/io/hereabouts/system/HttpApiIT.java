@@ -105,8 +105,8 @@ class HttpApiIT {
 
         /** The only MQTT client is the console, which keeps its connections open for a minute to reuse them. */
         @Override
-        protected List<String> leftovers() {
-            return List.of();
+        protected boolean hasLastingClients() {
+            return true;
         }
     }
 

@@ -308,7 +308,7 @@ class OneBrokerIT {
         private final MqttClient client;
 
         Client(MqttVersion version, Edge edge, String id) {
-            edges.endSessionAfterTest(edges.name(id));
+            edges.endSessionAfterTest(edges.east.port(), edges.name(id));
             var builder = MqttClient.builder()
                     .identifier(edges.name(id))
                     .serverHost("127.0.0.1")

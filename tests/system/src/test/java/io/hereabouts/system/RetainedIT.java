@@ -238,6 +238,7 @@ class RetainedIT {
             await().atMost(LONG).until(() -> far.got().contains("moved R"));
             assertThat(never.got()).noneMatch(got -> got.endsWith("R"));
             edges.move(false);
+            await().atMost(LONG).until(() -> !isDelivered(publisher, near, "outside again"));
         }
     }
 

@@ -67,7 +67,7 @@ class SharedSubscriptionIT {
      */
     private GroupMember member(Edge edge, String id, long sessionSeconds) {
         if (sessionSeconds > 0) {
-            stack.endSessionAfterTest(id);
+            stack.endSessionAfterTest(stack.east.port(), id);
         }
         return stack.add(new GroupMember(edge.port(), id, sessionSeconds));
     }

@@ -121,8 +121,7 @@ class StateApiIT {
                                 List.of())));
                 write("bad", new byte[] {1, 2, 3});
                 // Kafka completes a commit in the background, but before it accepts the next transaction. This write
-                // therefore
-                // waits for the previous commit.
+                // therefore waits for the previous commit.
                 write("unknown", null);
 
                 world = add(new InMemoryWorld(ResolutionLimits.DEFAULT));

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
-import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -43,15 +42,6 @@ class TwoEdges extends Cluster {
     void put(PhysicalEntity entity) throws Exception {
         world.apply(ChangeSet.upsert(List.of(entity)));
         add((AutoCloseable) () -> world.apply(ChangeSet.delete(List.of(entity.id()))));
-    }
-
-    /**
-     * Ends the session of this client id after the test, on whichever edge the session is then. Call this method before
-     * you add the client, so that the client is closed first.
-     */
-    final void endSessionAfterTest(String clientId) {
-        add((AutoCloseable)
-                () -> MqttTestClient.connected(east.port(), clientId).close());
     }
 
     @Override

@@ -83,7 +83,7 @@ class WillIT {
 
     private MqttTestClient connect(int port, String id, Mqtt5WillPublish will, boolean cleanStart, long expiry) {
         if (expiry > 0) {
-            stack.endSessionAfterTest(stack.name(id));
+            stack.endSessionAfterTest(stack.east.port(), stack.name(id));
         }
         MqttTestClient client = create(port, id);
         client.async()

@@ -63,7 +63,8 @@ public final class Jvm {
      */
     public Jvm small(int heapMegabytes) {
         return heap(heapMegabytes)
-                .options(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:ReservedCodeCacheSize=240m"));
+                .options(List.of(Launcher.JAVA_OPTIONS.split(" ", -1)))
+                .options(List.of("-XX:+UseSerialGC"));
     }
 
     public Jvm heap(int megabytes) {
@@ -92,6 +93,7 @@ public final class Jvm {
         return this;
     }
 
+    /** Sets the class path of a main class. The launcher always uses the jars of its installation. */
     public Jvm classPath(String entries) {
         classPath = entries;
         return this;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * The script {@code bin/hereabouts} that users get, with the jars and native libraries that the module {@code cli} has
- * assembled around it. Every test that runs Hereabouts as a process starts it here, so that the process has the JVM
+ * assembled around it. Tests that run Hereabouts as a process start it here, so that the process has the JVM
  * options, the logging and the exit codes of a release. Stateless.
  *
  * <p>A server is ready when it has printed its addresses. {@link ChildProcess#endpoint} then knows those of {@code

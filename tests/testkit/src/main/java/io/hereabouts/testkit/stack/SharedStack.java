@@ -113,7 +113,7 @@ public final class SharedStack<S extends TestStack> implements BeforeEachCallbac
         Path directory = Files.createTempDirectory("hereabouts-stack");
         try {
             return new Running<>(factory.start(directory), directory);
-        } catch (Exception e) {
+        } catch (Exception | AssertionError e) {
             Utils.delete(directory.toFile());
             throw e;
         }

@@ -27,8 +27,7 @@ public abstract class TestStack implements AutoCloseable {
 
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
     private static final String RETAINED_MESSAGES = "hereabouts.edge.retained";
-    private static final List<String> EMPTY_BETWEEN_TESTS =
-            List.of("hereabouts.edge.connections", "hereabouts.edge.sessions", RETAINED_MESSAGES);
+    private static final List<String> CLIENTS = List.of("hereabouts.edge.connections", "hereabouts.edge.sessions");
 
     /** The metrics of all components in this process. */
     public final MeterRegistry meters = new SimpleMeterRegistry();
@@ -73,12 +72,19 @@ public abstract class TestStack implements AutoCloseable {
 
     /**
      * Returns a client like {@link #client} that is not connected yet, and may start a session that outlasts its
-     * connection. After the test, a clean start on the same port ends that session.
+     * connection. That session is ended after the test.
      */
     public final MqttTestClient persistentClient(int port, String name) {
-        String id = name(name);
-        add((AutoCloseable) () -> MqttTestClient.connected(port, id).close());
-        return add(MqttTestClient.create(port, id));
+        endSessionAfterTest(port, name(name));
+        return add(MqttTestClient.create(port, name(name)));
+    }
+
+    /**
+     * Ends the session of a client id after the test, by a Clean Start without credentials. Call this method before you
+     * add the client, so that the client is closed first.
+     */
+    public final void endSessionAfterTest(int port, String clientId) {
+        add((AutoCloseable) () -> MqttTestClient.connected(port, clientId).close());
     }
 
     /**
@@ -92,10 +98,20 @@ public abstract class TestStack implements AutoCloseable {
                 .sum();
     }
 
+    /**
+     * Tests whether a component of the stack is itself an MQTT client that stays connected after a test, as a console
+     * does. Connections and sessions are then no leftovers.
+     */
+    protected boolean hasLastingClients() {
+        return false;
+    }
+
     /** Describes each thing that a test has left behind. A subclass adds what its own components store. */
     protected List<String> leftovers() {
         List<String> leftovers = new ArrayList<>();
-        for (String name : EMPTY_BETWEEN_TESTS) {
+        List<String> gauges = new ArrayList<>(hasLastingClients() ? List.of() : CLIENTS);
+        gauges.add(RETAINED_MESSAGES);
+        for (String name : gauges) {
             for (Gauge gauge : meters.find(name).gauges()) {
                 if (gauge.value() > 0) {
                     leftovers.add(name + " is " + (long) gauge.value() + " on edge "
@@ -146,16 +162,23 @@ public abstract class TestStack implements AutoCloseable {
         }
     }
 
-    /** Closes all resources, even if some of them fail to close, which is only logged. */
+    /**
+     * Closes all resources.
+     *
+     * @throws IllegalStateException if any resource has failed to close, after all others were closed
+     */
     @Override
     public final void close() {
+        var failure = new IllegalStateException("A part of the stack did not close");
         for (AutoCloseable resource = resources.poll(); resource != null; resource = resources.poll()) {
             try {
                 resource.close();
             } catch (Exception e) {
-                System.getLogger(TestStack.class.getName())
-                        .log(System.Logger.Level.WARNING, resource.getClass().getSimpleName() + " did not close", e);
+                failure.addSuppressed(e);
             }
+        }
+        if (failure.getSuppressed().length > 0) {
+            throw failure;
         }
     }
 }
