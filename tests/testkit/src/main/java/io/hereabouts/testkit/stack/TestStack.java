@@ -157,7 +157,8 @@ public abstract class TestStack implements AutoCloseable {
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     "The test has left something behind in the shared stack: " + leftovers()
-                            + "; remove it at the end of the test, or give the test @OwnStack",
+                            + "; connect with stack.client or stack.persistentClient, pass other clients to stack.add,"
+                            + " and take the topic names of retained messages from stack.name",
                     e);
         }
     }
