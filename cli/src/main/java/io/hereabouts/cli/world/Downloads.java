@@ -46,11 +46,14 @@ final class Downloads {
             Pattern.compile("(?s)(?!.*<ogrvrt).*(<(osm|kml|gpx)\\b|opengis\\.net/gml).*");
 
     private final List<String> headerLines;
+    private final boolean deletesMissing;
     private final PrintWriter err;
     private final Set<Path> files = new HashSet<>();
 
-    Downloads(List<String> headerLines, PrintWriter err) {
+    /** @param deletesMissing whether the import deletes the entities that its input lacks */
+    Downloads(List<String> headerLines, boolean deletesMissing, PrintWriter err) {
         this.headerLines = headerLines;
+        this.deletesMissing = deletesMissing;
         this.err = err;
     }
 
@@ -98,7 +101,11 @@ final class Downloads {
                         bar.stepBy(length);
                     }
                 }) {
-            resource.fetch(Map.of(), new HttpResource.Limits(maxBytes, MAX_TIME), body);
+            HttpResource.Answer answer = resource.fetch(Map.of(), new HttpResource.Limits(maxBytes, MAX_TIME), body);
+            if (deletesMissing && answer.mayBeTruncated()) {
+                throw new IOException("the server does not say how long its answer is, so --delete-missing could"
+                        + " delete entities after a broken download; download the file, check it, and import the file");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the download was interrupted");

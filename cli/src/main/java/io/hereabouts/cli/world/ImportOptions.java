@@ -145,7 +145,8 @@ final class ImportOptions {
         categoriesAreNeeded = false;
     }
 
-    List<WorldFile> files() throws InputException {
+    /** @param deletesMissing whether the import deletes the entities that its input lacks */
+    List<WorldFile> files(boolean deletesMissing) throws InputException {
         if ((files.isEmpty() ? 0 : 1) + (manifest == null ? 0 : 1) + (query.isGiven() ? 1 : 0) != 1) {
             throw new InputException("give exactly one of: files, --manifest or --sql");
         }
@@ -153,8 +154,8 @@ final class ImportOptions {
             throw new InputException("--manifest takes a file, which may list URLs");
         }
         try {
-            Downloads downloads =
-                    new Downloads(headers.lines(), spec.commandLine().getErr());
+            Downloads downloads = new Downloads(
+                    headers.lines(), deletesMissing, spec.commandLine().getErr());
             if (manifest != null) {
                 refuseRules();
                 Path directory = manifest.resolveSibling("");

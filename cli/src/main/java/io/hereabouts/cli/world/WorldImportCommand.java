@@ -106,7 +106,7 @@ final class WorldImportCommand implements Callable<Integer> {
             throw new InputException(
                     "--delete-missing needs --yes without a terminal; --dry-run shows what would be deleted");
         }
-        List<WorldFile> files = source.files();
+        List<WorldFile> files = source.files(deleteMissing);
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
         Optional<ImportScope> scope = deleteMissing ? Optional.of(new ImportScope()) : Optional.empty();

@@ -12,10 +12,12 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.importing.Feature;
 import io.hereabouts.world.importing.ImportSummary;
 import io.hereabouts.world.importing.SourceUnavailableException;
+import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.writing.WorldImport;
 import io.hereabouts.world.writing.WorldTarget;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -60,10 +62,11 @@ final class WorldValidateCommand implements Callable<Integer> {
 
     private Checked files() throws Exception {
         source.needNoCategories();
+        List<WorldFile> files = source.files(/* deletesMissing= */ false);
         try (ImportProgressBar bar =
                         ImportProgressBar.showingAllProblems(spec.commandLine().getErr());
                 WorldTarget nowhere = WorldTarget.nowhere()) {
-            ImportSummary summary = WorldImport.run(source.files(), nowhere, Optional.empty(), bar);
+            ImportSummary summary = WorldImport.run(files, nowhere, Optional.empty(), bar);
             return new Checked(summary.entities(), summary.bad());
         } catch (SourceUnavailableException e) {
             throw new FailedException(String.valueOf(e.getMessage()));

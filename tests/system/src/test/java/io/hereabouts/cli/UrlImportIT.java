@@ -9,11 +9,17 @@ import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,12 +113,9 @@ class UrlImportIT {
         Process ogr2ogr =
                 new ProcessBuilder("ogr2ogr", "-lco", "GEOMETRY=AS_XY", file.toString(), source.toString()).start();
         assertThat(ogr2ogr.waitFor()).isZero();
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        try (OutputStream gzip = new GZIPOutputStream(body)) {
-            Files.copy(file, gzip);
-        }
+        byte[] body = gzip(Files.readAllBytes(file));
 
-        CommandResult imported = world("import", serve(KEY, 200, body.toByteArray(), 0), "--id", "insee", "--dry-run");
+        CommandResult imported = world("import", serve(KEY, 200, body, 0), "--id", "insee", "--dry-run");
 
         assertThat(imported.out()).as(imported.err()).contains("1 entity would be imported, with the id m1");
     }
@@ -146,6 +149,31 @@ class UrlImportIT {
         assertThat(imported.code()).isNotZero();
         assertThat(imported.err()).contains("127.0.0.1", error);
         assertThat(world("list", "--json").out()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldNotDeleteMissingEntitiesIfTheDownloadMayBeTruncated() throws Exception {
+        String both = serve("wells.csv", "id,lon,lat\nwell/1,13.4,52.5\nwell/2,13.5,52.5\n");
+        String first = "id,lon,lat\nwell/1,13.4,52.5\n";
+        assertThat(world("import", both, "--id", "id", "--category", "well").code())
+                .isZero();
+
+        CommandResult refused = deleteMissingWells(serveWithoutLength(first.getBytes(UTF_8)));
+
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.err()).contains("127.0.0.1", "does not say how long its answer is");
+        assertThat(world("list", "--category", "well").out()).contains("well/1", "well/2");
+        assertThat(world("import", serveWithoutLength(first.getBytes(UTF_8)), "--id", "id", "--category", "well")
+                        .code())
+                .isZero();
+        assertThat(deleteMissingWells(serveWithoutLength(gzip(first.getBytes(UTF_8))))
+                        .out())
+                .contains("1 of 1 missing entities deleted");
+        assertThat(deleteMissingWells(serve("wells.csv", first)).out()).contains("0 of 0 missing entities deleted");
+    }
+
+    private CommandResult deleteMissingWells(String url) {
+        return world("import", url, "--id", "id", "--category", "well", "--delete-missing", "--yes");
     }
 
     @Test
@@ -192,6 +220,35 @@ class UrlImportIT {
 
     private static String repeat(String format) {
         return IntStream.range(0, 1_000).mapToObj(format::formatted).collect(Collectors.joining());
+    }
+
+    private static byte[] gzip(byte[] content) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(content);
+        }
+        return compressed.toByteArray();
+    }
+
+    /** Answers one request, and marks the end of the body by closing the connection, which the JDK's server cannot. */
+    private static String serveWithoutLength(byte[] body) throws IOException {
+        ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        new Thread(() -> {
+                    try (listener;
+                            Socket socket = listener.accept()) {
+                        BufferedReader request =
+                                new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+                        while (!request.readLine().isEmpty()) {
+                            // Closing a socket with unread bytes would reset the connection.
+                        }
+                        socket.getOutputStream().write("HTTP/1.0 200 OK\r\n\r\n".getBytes(UTF_8));
+                        socket.getOutputStream().write(body);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })
+                .start();
+        return "http://127.0.0.1:" + listener.getLocalPort() + "/wells.csv";
     }
 
     private String serve(String name, String body) {

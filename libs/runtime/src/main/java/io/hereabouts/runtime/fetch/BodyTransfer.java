@@ -39,9 +39,13 @@ final class BodyTransfer {
         this.limits = limits;
     }
 
-    /** @param startNanos the {@link System#nanoTime} from which the time limit counts */
-    void run(long startNanos) throws FetchException, InterruptedException {
-        FutureTask<Long> copy = new FutureTask<>(this::copy);
+    /**
+     * Copies the body, and returns whether it was in gzip.
+     *
+     * @param startNanos the {@link System#nanoTime} from which the time limit counts
+     */
+    boolean run(long startNanos) throws FetchException, InterruptedException {
+        FutureTask<Boolean> copy = new FutureTask<>(this::copy);
         DaemonThreads.named("hereabouts-fetch").newThread(copy).start();
         while (true) {
             long untilLimit = limits.time().toNanos() - (System.nanoTime() - startNanos);
@@ -54,8 +58,7 @@ final class BodyTransfer {
                 throw new FetchException("the answer has stalled for " + HttpResource.IDLE_TIMEOUT.toSeconds() + " s");
             }
             try {
-                copy.get(Math.min(untilLimit, untilIdle), TimeUnit.NANOSECONDS);
-                return;
+                return copy.get(Math.min(untilLimit, untilIdle), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 // The next round decides which limit has been reached, if any.
             } catch (ExecutionException e) {
@@ -67,7 +70,7 @@ final class BodyTransfer {
         }
     }
 
-    private long copy() throws IOException {
+    private boolean copy() throws IOException {
         InputStream received = new BufferedInputStream(new Limited(from));
         received.mark(2);
         boolean isGzip = (received.read() | received.read() << 8) == GZIPInputStream.GZIP_MAGIC;
@@ -78,7 +81,8 @@ final class BodyTransfer {
                 throw new FetchException("the answer is " + (start.length == 0 ? "empty" : "an HTML page, not data"));
             }
             to.write(start);
-            return body.transferTo(to);
+            body.transferTo(to);
+            return isGzip;
         }
     }
 

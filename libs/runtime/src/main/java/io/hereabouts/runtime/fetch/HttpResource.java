@@ -77,8 +77,10 @@ public final class HttpResource {
      *
      * @param isModified false if the server has answered 304 to a conditional request, and so has sent no body
      * @param conditions the header fields that make the next request conditional
+     * @param mayBeTruncated true if only the end of the connection has marked the end of the body. A broken connection
+     *     then looks like a complete answer (RFC 9112, section 6.3), unless the body is in gzip.
      */
-    public record Answer(boolean isModified, Map<String, String> conditions) {}
+    public record Answer(boolean isModified, Map<String, String> conditions, boolean mayBeTruncated) {}
 
     private final HttpClient client;
     private final URI url;
@@ -208,11 +210,7 @@ public final class HttpResource {
                         HttpResponse.BodyHandlers.ofInputStream());
                 try (InputStream content = response.body()) {
                     if (!REDIRECTS.contains(response.statusCode())) {
-                        Answer answer = answer(response, conditions);
-                        if (answer.isModified()) {
-                            new BodyTransfer(content, body, limits).run(start);
-                        }
-                        return answer;
+                        return answer(response, conditions, new BodyTransfer(content, body, limits), start);
                     }
                 }
                 URI next = location(target, response.headers());
@@ -243,11 +241,13 @@ public final class HttpResource {
         return request.build();
     }
 
-    private static Answer answer(HttpResponse<?> response, Map<String, String> conditions) throws FetchException {
+    private static Answer answer(
+            HttpResponse<?> response, Map<String, String> conditions, BodyTransfer transfer, long startNanos)
+            throws FetchException, InterruptedException {
         HttpHeaders fields = response.headers();
         int status = response.statusCode();
         if (status == 304 && !conditions.isEmpty()) {
-            return new Answer(/* isModified= */ false, conditions);
+            return new Answer(/* isModified= */ false, conditions, /* mayBeTruncated= */ false);
         }
         if (status != 200) {
             String advice = status == 401 || status == 403 ? "; check the key" : "";
@@ -256,7 +256,10 @@ public final class HttpResource {
         Map<String, String> next = new TreeMap<>();
         fields.firstValue("ETag").ifPresent(tag -> next.put("If-None-Match", tag));
         fields.firstValue("Last-Modified").ifPresent(time -> next.put("If-Modified-Since", time));
-        return new Answer(/* isModified= */ true, next);
+        boolean isGzip = transfer.run(startNanos);
+        boolean hasLength = fields.firstValue("Content-Length").isPresent()
+                || fields.firstValue("Transfer-Encoding").orElse("").equalsIgnoreCase("chunked");
+        return new Answer(/* isModified= */ true, next, /* mayBeTruncated= */ !hasLength && !isGzip);
     }
 
     private static Duration retryAfter(HttpHeaders fields) {
