@@ -20,6 +20,7 @@ import io.hereabouts.cli.edges.RetainedCommand;
 import io.hereabouts.cli.replay.ReplayCommand;
 import io.hereabouts.cli.run.ComponentCommand;
 import io.hereabouts.cli.run.DemoCommand;
+import io.hereabouts.cli.run.RepairCommand;
 import io.hereabouts.cli.run.UpCommand;
 import io.hereabouts.cli.topics.TopicsCommand;
 import io.hereabouts.cli.world.ResolveCommand;
@@ -50,6 +51,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             UpCommand.class,
             HelpCommand.class,
             DoctorCommand.class,
+            RepairCommand.class,
             ExplainCommand.class,
             ClientsCommand.class,
             RetainedCommand.class,
@@ -197,9 +199,9 @@ public final class Hereabouts {
         return 1;
     }
 
-    /** Joins the lines of a message, except that each problem in a file ({@code line 3: …}) keeps its own line. */
+    /** Joins the lines of a message, except for the items of a list: {@code line 3: …} or {@code - …}. */
     private static String compact(@Nullable String message) {
-        return Stream.of(String.valueOf(message).split("\\R(?=  line \\d+: )", -1))
+        return Stream.of(String.valueOf(message).split("\\R(?=  (line \\d+:|-) )", -1))
                 .map(part -> part.strip().replaceAll(":\\s*\\R\\s*", ": ").replaceAll("\\s*\\R\\s*", "; "))
                 .collect(Collectors.joining(System.lineSeparator() + "  "));
     }

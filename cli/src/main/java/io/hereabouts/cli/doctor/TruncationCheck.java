@@ -38,7 +38,7 @@ final class TruncationCheck {
         return "acknowledged messages and changes from before "
                 + newestFirst.get(0).time().truncatedTo(ChronoUnit.SECONDS)
                 + " may be lost (see 'Log truncation' in the operations guide),"
-                + " because Kafka has lost the last records of "
+                + " because Kafka has lost records of "
                 + summarize(
                         newestFirst.stream().map(LogEnds.Reported::truncation).toList());
     }

@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** Locks a data directory, because two processes in it would corrupt each other's Kafka log or state store. */
-final class DataDirectoryLock implements AutoCloseable {
+public final class DataDirectoryLock implements AutoCloseable {
 
     private final FileChannel channel;
 
@@ -25,7 +25,7 @@ final class DataDirectoryLock implements AutoCloseable {
      * @throws IOException if another process has locked the directory, it cannot be created or written, or its disk is
      *     full; the message names the setting to change
      */
-    static DataDirectoryLock acquire(Path directory) throws IOException {
+    public static DataDirectoryLock acquire(Path directory) throws IOException {
         Optional<String> full = DiskSpace.ofData(directory);
         if (full.isPresent()) {
             throw new IOException(full.get());

@@ -33,6 +33,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 public final class EmbeddedKafka implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final String VOTERS = "controller.quorum.voters";
 
     private final KafkaRaftServer server;
     private final int port;
@@ -40,6 +41,11 @@ public final class EmbeddedKafka implements AutoCloseable {
     private EmbeddedKafka(KafkaRaftServer server, int port) {
         this.server = server;
         this.port = port;
+    }
+
+    /** Returns the log directory that the embedded Kafka has in this data directory. */
+    public static Path directoryIn(Path data) {
+        return data.resolve("kafka");
     }
 
     /**
@@ -134,7 +140,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         Properties s = new Properties();
         s.put("process.roles", "broker,controller");
         s.put("node.id", "1");
-        s.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
+        s.put(VOTERS, "1@127.0.0.1:" + controllerPort);
         s.put("listeners", "BROKER://127.0.0.1:" + brokerPort + ",CONTROLLER://127.0.0.1:" + controllerPort);
         s.put("advertised.listeners", "BROKER://127.0.0.1:" + brokerPort);
         s.put("listener.security.protocol.map", "BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT");
@@ -152,6 +158,8 @@ public final class EmbeddedKafka implements AutoCloseable {
         // By default, expired records would occupy a full disk for up to six more minutes.
         s.put("log.retention.check.interval.ms", "10000");
         s.put("log.segment.delete.delay.ms", "10000");
+        // With the default of 1 GiB, a start would read that much of each partition, to verify or to recover it.
+        s.put("log.segment.bytes", String.valueOf(128 << 20));
         // By default, an idle controller writes and syncs an empty record twice a second.
         s.put("metadata.max.idle.interval.ms", "0");
         // The value -1 lets the kernel size the socket buffers, as it does for our Kafka clients.

@@ -1,6 +1,7 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.cli.damage.KafkaDirectory;
 import io.hereabouts.console.Console;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -24,6 +25,8 @@ import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -263,9 +266,25 @@ public final class EmbeddedStack implements AutoCloseable {
         if (settings.kafka().bootstrapServers().isPresent()) {
             return settings.kafka().bootstrapServers().get();
         }
-        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(
-                settings.data().resolve("kafka"), settings.kafka().port()));
+        Path directory = EmbeddedKafka.directoryIn(settings.data());
+        warnIfDeleted(directory, settings.data().resolve("edge-id"));
+        warnIfDeleted(
+                settings.data().resolve("history/history.db"), settings.data().resolve("history"));
+        KafkaDirectory.prepareForStart(directory, Settings.topics(settings).publications());
+        started.add(() -> KafkaDirectory.recordChecksums(directory));
+        EmbeddedKafka kafka =
+                started.add(EmbeddedKafka.launch(directory, settings.kafka().port()));
         return kafka.bootstrapServers();
+    }
+
+    /** Deleting a whole store is also how a user starts anew, so it does not prevent the start. */
+    private static void warnIfDeleted(Path store, Path evidenceOfEarlierStart) {
+        if (Files.exists(evidenceOfEarlierStart) && !Files.exists(store)) {
+            LOG.warn(
+                    "{} is missing although this data directory was used before, so it starts empty. To get its data"
+                            + " back, see 'Backup' in the operations guide",
+                    store.toAbsolutePath());
+        }
     }
 
     private static Wiring wiring(StackSettings settings, String servers) throws Exception {

@@ -4,6 +4,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,6 +40,13 @@ final class EdgeIds {
                         e);
             }
         }
-        return EdgeId.of(Files.readString(file).strip());
+        try {
+            return EdgeId.of(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    file.toAbsolutePath() + " is damaged: it holds no valid edge id. Restore the file, or delete it"
+                            + " so that the edge gets a new id",
+                    e);
+        }
     }
 }

@@ -104,6 +104,8 @@ class HelpExamplesIT {
             assertThat(perf.output()).contains("perf needs a checkout");
         }
         start("demo", "console: ").terminate();
+        Files.createDirectories(home.resolve("data/kafka"));
+        run("repair", "no record is damaged");
     }
 
     private void changeTheWorldAndTheRules() throws Exception {

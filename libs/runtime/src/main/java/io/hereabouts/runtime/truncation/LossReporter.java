@@ -60,13 +60,13 @@ public final class LossReporter implements AutoCloseable {
     }
 
     /** Reports truncations, unless they have been reported already, and returns when Kafka has stored the report. */
-    void report(List<Truncation> found) throws ExecutionException, InterruptedException {
+    public void report(List<Truncation> found) throws ExecutionException, InterruptedException {
         LogEnds stored = LogEnds.read(kafka, topics);
         List<Truncation> unreported =
                 found.stream().filter(each -> !stored.isReported(each)).toList();
         if (!unreported.isEmpty()) {
             LOG.error(
-                    "Kafka has lost the last records of {}. Acknowledged messages and changes may be lost;"
+                    "Kafka has lost records of {}. Acknowledged messages and changes may be lost;"
                             + " see 'Log truncation' in the operations guide",
                     unreported);
             notifyEdges();

@@ -1,0 +1,283 @@
+package io.hereabouts.cli.damage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.hereabouts.runtime.truncation.Truncation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.TopicImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The result of inspecting the log directory of the embedded Kafka while that Kafka is stopped.
+ *
+ * <p>Kafka expects another broker to have a copy of its data. It therefore deletes a partition that lacks a small file,
+ * and cuts a log at the first damaged batch. The embedded Kafka has no copy, so each start first inspects the files.
+ * {@link #prepareForStart} rebuilds what can be rebuilt, and only {@link #repair} gives up records. The caller must hold
+ * the lock of the data directory. Not thread-safe.
+ */
+public final class KafkaDirectory {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaDirectory.class);
+
+    /** How much of each partition of {@code publications} a start verifies, so that it stays quick with a full day. */
+    private static final long NEWEST_PUBLICATION_BYTES = 128 << 20;
+
+    private static final int MAX_LISTED = 10;
+    private static final String BACKUP = "a backup (see 'Backup' in the operations guide)";
+
+    private final Path directory;
+    private final Checksums checksums;
+    private final boolean wasStoppedCleanly;
+
+    /** The files that are missing or damaged, and that can be rebuilt. */
+    private final SortedSet<Path> damagedFiles = new TreeSet<>();
+
+    /** The content of those of the {@link #damagedFiles} that Kafka does not rebuild by itself. */
+    private final Map<Path, String> replacements = new TreeMap<>();
+
+    private final Map<Segment, List<Gap>> gaps = new LinkedHashMap<>();
+    private final List<Truncation> lostOffsets = new ArrayList<>();
+
+    private KafkaDirectory(Path directory) {
+        this.directory = directory.toAbsolutePath();
+        this.checksums = Checksums.read(this.directory);
+        this.wasStoppedCleanly = Checksums.wasStoppedCleanly(directory);
+    }
+
+    /**
+     * Inspects the directory, which may be missing, and rebuilds or deletes the damaged files that hold no records.
+     *
+     * @param publications the name of the Kafka topic {@code publications}. Only its newest records are verified, in
+     *     each generation.
+     * @throws IOException if records are damaged or missing. Nothing has been changed then, and the message lists the
+     *     damage and names the remedy.
+     */
+    public static void prepareForStart(Path directory, String publications) throws IOException {
+        KafkaDirectory inspected = new KafkaDirectory(directory);
+        inspected.inspect(topic -> topic.startsWith(publications));
+        List<String> losses = inspected.losses();
+        if (!losses.isEmpty()) {
+            throw new IOException("its data is damaged, and nothing has been changed. Restore " + BACKUP
+                    + ", or give up these records with 'hereabouts repair --set data="
+                    + inspected.directory.getParent() + "':"
+                    + losses.stream()
+                            .limit(MAX_LISTED)
+                            .map(loss -> "\n  - " + loss)
+                            .collect(Collectors.joining())
+                    + (losses.size() > MAX_LISTED ? "\n  - and " + (losses.size() - MAX_LISTED) + " more" : ""));
+        }
+        inspected.repair();
+    }
+
+    /**
+     * Verifies every record in the directory, and changes nothing.
+     *
+     * @throws IOException if Kafka's metadata is damaged, which only a backup can remedy
+     */
+    public static KafkaDirectory inspectAll(Path directory) throws IOException {
+        KafkaDirectory inspected = new KafkaDirectory(directory);
+        inspected.inspect(topic -> false);
+        return inspected;
+    }
+
+    /** Tests whether Kafka has run in this directory, and has not stopped cleanly. */
+    public static boolean hasCrashed(Path directory) {
+        return Files.exists(directory.resolve(MetadataLog.DIRECTORY)) && !Checksums.wasStoppedCleanly(directory);
+    }
+
+    /** Stores the checksums with which the next start detects damage. Call this after Kafka has stopped. */
+    public static void recordChecksums(Path directory) throws IOException {
+        if (Checksums.wasStoppedCleanly(directory)) {
+            Checksums.write(directory);
+        }
+    }
+
+    /** Returns a line for each place at which records are damaged or missing. */
+    public List<String> losses() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (var segment : gaps.entrySet()) {
+            for (Gap gap : segment.getValue()) {
+                lines.add(segment.getKey().describe(gap));
+            }
+        }
+        return lines;
+    }
+
+    /** Returns the offsets of the {@link #losses}. */
+    public List<Truncation> lostOffsets() {
+        return List.copyOf(lostOffsets);
+    }
+
+    /**
+     * Removes the damaged records, and rebuilds or deletes the other damaged files. If this is interrupted, the next
+     * inspection finds the remaining damage. Start Kafka afterwards, which builds the missing indexes.
+     */
+    public void repair() throws IOException {
+        for (Path file : damagedFiles) {
+            LOG.warn("Rebuilding {}, which is damaged or missing", file);
+            if (!replacements.containsKey(file)) {
+                deleteIndexes(file.getParent());
+            }
+            Files.deleteIfExists(file);
+        }
+        for (var segment : gaps.entrySet()) {
+            deleteIndexes(segment.getKey().file().getParent());
+            segment.getKey().rewriteWithout(segment.getValue());
+        }
+        for (var file : replacements.entrySet()) {
+            Files.writeString(file.getKey(), file.getValue(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        }
+        Checksums.delete(directory);
+    }
+
+    /**
+     * Makes Kafka rebuild all files that it derives from the segments of a partition. It does that for each segment
+     * whose offset index is missing, and these indexes are deleted first, in case this process is killed.
+     */
+    private void deleteIndexes(Path partition) throws IOException {
+        if (partition.equals(directory)) {
+            return;
+        }
+        SortedSet<Path> files = checksums.filesIn(partition);
+        for (String suffix : List.of(".index", ".timeindex", ".txnindex", ".snapshot", "-checkpoint")) {
+            for (Path file : files) {
+                if (file.toString().endsWith(suffix)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    private void inspect(Predicate<String> isLarge) throws IOException {
+        SortedSet<Path> files = checksums.filesIn(directory);
+        damagedFiles.addAll(checksums.damagedAmong(files));
+        Collection<TopicImage> topics = inspectMetadata(files);
+        Map<TopicPartition, Long> flushed = recoveryPoints();
+        for (TopicImage topic : topics) {
+            for (var entry : topic.partitions().entrySet()) {
+                TopicPartition partition = new TopicPartition(topic.name(), entry.getKey());
+                PartitionLog log = new PartitionLog(
+                        partition,
+                        directory.resolve(partition.toString()),
+                        entry.getValue().leaderEpoch,
+                        flushed.getOrDefault(partition, 0L));
+                inspectPartition(log, topic.id(), isLarge.test(topic.name()));
+            }
+        }
+        inspectIdentity(topics);
+    }
+
+    private Collection<TopicImage> inspectMetadata(SortedSet<Path> files) throws IOException {
+        Path metadata = directory.resolve(MetadataLog.DIRECTORY);
+        SortedSet<Path> metadataFiles = checksums.filesIn(metadata);
+        boolean hasPartitions = files.stream()
+                .anyMatch(file -> !file.equals(metadata) && file.toString().matches(".*-\\d+"));
+        MetadataLog log = MetadataLog.read(metadataFiles, wasStoppedCleanly)
+                .filter(read -> !hasPartitions || !read.topics().isEmpty())
+                .orElseThrow(() -> new IOException("Kafka's metadata in " + metadata
+                        + " is damaged or missing, and nothing has been changed. Kafka would delete the partitions"
+                        + " that its metadata does not list, so restore " + BACKUP + "."));
+        damagedFiles.addAll(log.damagedSnapshots());
+        damagedFiles.addAll(checksums.damagedAmong(metadataFiles));
+        if (hasPartitions) {
+            requireTopicId(metadata, Uuid.METADATA_TOPIC_ID);
+        }
+        return log.topics();
+    }
+
+    private void inspectPartition(PartitionLog log, Uuid topicId, boolean isLarge) throws IOException {
+        List<Path> damaged = checksums.damagedAmong(checksums.filesIn(log.directory()));
+        damagedFiles.addAll(damaged);
+        // To rebuild an index, Kafka reads all segments, and would cut the log at the first damage.
+        long maxBytes = isLarge && damaged.isEmpty() ? NEWEST_PUBLICATION_BYTES : Long.MAX_VALUE;
+        Map<Segment, List<Gap>> found = log.findGaps(checksums, wasStoppedCleanly, maxBytes);
+        gaps.putAll(found);
+        found.values().stream()
+                .flatMap(List::stream)
+                .map(gap -> new Truncation(
+                        log.partition(),
+                        log.leaderEpoch(),
+                        gap.fromOffset(),
+                        Math.max(gap.toOffset(), gap.fromOffset() + 1)))
+                .forEach(lostOffsets::add);
+        // Kafka writes the topic id only with the first record, so an empty partition may lack the id after a crash.
+        boolean hasRecords = checksums.filesIn(log.directory()).stream()
+                .anyMatch(file -> Checksums.isSegment(file) && file.toFile().length() > 0);
+        if (hasRecords || !found.isEmpty() || Files.exists(log.directory().resolve("partition.metadata"))) {
+            requireTopicId(log.directory(), topicId);
+        }
+    }
+
+    private void requireTopicId(Path partition, Uuid topicId) throws IOException {
+        Path file = partition.resolve("partition.metadata");
+        String expected = "version: 0\ntopic_id: " + topicId;
+        if (!text(file).equals(expected)) {
+            replace(file, expected);
+        }
+    }
+
+    /** The cluster id can be replaced, because nothing else stores it. The partitions name the id of the directory. */
+    private void inspectIdentity(Collection<TopicImage> topics) throws IOException {
+        Optional<Uuid> directoryId = topics.stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .map(partition -> partition.directories[0])
+                .filter(id -> !DirectoryId.reserved(id))
+                .findAny();
+        if (directoryId.isEmpty()) {
+            return;
+        }
+        Path file = directory.resolve("meta.properties");
+        List<String> expected = List.of("version=1", "node.id=1", "directory.id=" + directoryId.get());
+        List<String> lines = text(file).lines().toList();
+        if (!lines.containsAll(expected) || lines.stream().noneMatch(line -> line.matches("cluster\\.id=[\\w-]+"))) {
+            replace(file, String.join("\n", expected) + "\ncluster.id=" + Uuid.randomUuid() + "\n");
+        }
+        // Kafka reads this file at each start, but needs it only for the first.
+        Path bootstrap = directory.resolve("bootstrap.checkpoint");
+        if (Files.exists(bootstrap) && !MetadataLog.isIntactSnapshot(bootstrap)) {
+            damagedFiles.add(bootstrap);
+        }
+    }
+
+    private void replace(Path file, String content) {
+        damagedFiles.add(file);
+        replacements.put(file, content);
+    }
+
+    private Map<TopicPartition, Long> recoveryPoints() throws IOException {
+        Path file = directory.resolve("recovery-point-offset-checkpoint");
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        if (!damagedFiles.contains(file)) {
+            text(file)
+                    .lines()
+                    .map(line -> line.split(" ", -1))
+                    .filter(entry -> entry.length == 3)
+                    .forEach(entry -> offsets.put(
+                            new TopicPartition(entry[0], Integer.parseInt(entry[1])), Long.parseLong(entry[2])));
+        }
+        return offsets;
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, ISO_8859_1) : "";
+    }
+}

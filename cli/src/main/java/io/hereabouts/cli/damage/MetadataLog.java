@@ -1,0 +1,128 @@
+package io.hereabouts.cli.damage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsDelta;
+import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.MetadataRecordSerde;
+
+/**
+ * The Kafka topics that the controller's log and its newest snapshot describe. A broker deletes every partition that
+ * this log does not know, so Kafka must not start unless the log is complete. Not thread-safe.
+ */
+final class MetadataLog {
+
+    static final String DIRECTORY = "__cluster_metadata-0";
+
+    private final TopicsDelta topics = new TopicsDelta(TopicsImage.EMPTY);
+    private final List<Path> damagedSnapshots = new ArrayList<>();
+    private long nextOffset;
+    private boolean isComplete = true;
+
+    private MetadataLog() {}
+
+    /**
+     * Reads the log, and returns empty if records are damaged or missing.
+     *
+     * @param files the files of {@link #DIRECTORY}
+     */
+    static Optional<MetadataLog> read(SortedSet<Path> files, boolean wasStoppedCleanly) throws IOException {
+        MetadataLog log = new MetadataLog();
+        log.readNewestSnapshot(named(files, "\\d{20}-\\d{10}\\.checkpoint"));
+        List<Path> segments = files.stream().filter(Checksums::isSegment).toList();
+        for (int i = 0; i < segments.size(); i++) {
+            Path file = segments.get(i);
+            Segment.Scan scan = unbounded(file, Segment.offsetInName(file)).scan(log::applyIfNext);
+            boolean mayBeTorn = !wasStoppedCleanly && i == segments.size() - 1;
+            log.isComplete &= scan.gaps().isEmpty() && (mayBeTorn || !scan.hasDamagedTail());
+        }
+        // Whenever Kafka closes a segment, it names a snapshot of its producers after the end of the log.
+        boolean isLongEnough = named(files, "\\d{20}\\.snapshot").stream()
+                .allMatch(file -> Segment.offsetInName(file) <= log.nextOffset);
+        return log.isComplete && isLongEnough ? Optional.of(log) : Optional.empty();
+    }
+
+    Collection<TopicImage> topics() {
+        return topics.apply().topicsById().values();
+    }
+
+    /** Returns the snapshots that are damaged, and whose records are also in the log. */
+    List<Path> damagedSnapshots() {
+        return damagedSnapshots;
+    }
+
+    /** Tests whether all batches of a snapshot are intact, up to the control batch that is its footer. */
+    static boolean isIntactSnapshot(Path file) throws IOException {
+        List<Boolean> isControl = new ArrayList<>();
+        Segment.Scan scan = unbounded(file, 0).scan(batch -> isControl.add(batch.isControlBatch()));
+        boolean hasFooter = isControl.size() > 1 && isControl.get(isControl.size() - 1);
+        return scan.gaps().isEmpty() && !scan.hasDamagedTail() && hasFooter;
+    }
+
+    private void readNewestSnapshot(List<Path> oldestFirst) throws IOException {
+        for (int i = oldestFirst.size() - 1; i >= 0; i--) {
+            Segment snapshot = unbounded(oldestFirst.get(i), 0);
+            if (isIntactSnapshot(snapshot.file())) {
+                var unused = snapshot.scan(this::apply);
+                nextOffset = Segment.offsetInName(snapshot.file());
+                return;
+            }
+            damagedSnapshots.add(snapshot.file());
+        }
+    }
+
+    /** The log is never compacted, so an offset that it skips is lost. */
+    private void applyIfNext(RecordBatch batch) {
+        isComplete &= batch.baseOffset() <= nextOffset;
+        if (isComplete && batch.baseOffset() == nextOffset) {
+            apply(batch);
+            nextOffset = batch.nextOffset();
+        }
+    }
+
+    private void apply(RecordBatch batch) {
+        if (batch.isControlBatch()) {
+            return;
+        }
+        for (Record record : batch) {
+            ByteBuffer value = record.value();
+            ApiMessage message = MetadataRecordSerde.INSTANCE
+                    .read(new ByteBufferAccessor(value), value.remaining())
+                    .message();
+            if (message instanceof TopicRecord topic) {
+                topics.replay(topic);
+            } else if (message instanceof PartitionRecord partition) {
+                topics.replay(partition);
+            } else if (message instanceof PartitionChangeRecord change) {
+                topics.replay(change);
+            } else if (message instanceof RemoveTopicRecord removal) {
+                topics.replay(removal);
+            }
+        }
+    }
+
+    private static Segment unbounded(Path file, long baseOffset) {
+        return new Segment(file, baseOffset, baseOffset + Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    private static List<Path> named(SortedSet<Path> files, String pattern) {
+        return files.stream()
+                .filter(file -> file.getFileName().toString().matches(pattern))
+                .toList();
+    }
+}

@@ -1,0 +1,103 @@
+package io.hereabouts.cli.damage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.cli.launcher.EmbeddedKafka;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Inspects the directory of a Kafka that has done within seconds what otherwise takes it hours. */
+class KafkaDirectoryIT {
+
+    private static final String METADATA = "__cluster_metadata-0";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldTellDamageFromCompactionRetentionAndSnapshots() throws Exception {
+        try (EmbeddedKafka kafka = launch()) {
+            useForLong(KafkaConnection.to(kafka.bootstrapServers()));
+        }
+        KafkaDirectory.recordChecksums(directory);
+        assertThat(KafkaDirectory.inspectAll(directory).losses()).isEmpty();
+
+        List<Path> snapshots = files(METADATA, ".checkpoint");
+        Files.write(snapshots.get(snapshots.size() - 1), new byte[0]);
+        KafkaDirectory.prepareForStart(directory, "publications");
+        try (EmbeddedKafka kafka = launch();
+                Admin admin = Admin.create(
+                        KafkaConnection.to(kafka.bootstrapServers()).base("test"))) {
+            assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder("compacted", "recreated");
+        }
+
+        Files.write(files(METADATA, ".log").get(0), new byte[0]);
+        assertThatThrownBy(() -> KafkaDirectory.prepareForStart(directory, "publications"))
+                .hasMessageContaining(METADATA + " is damaged or missing");
+    }
+
+    private void useForLong(KafkaConnection kafka) throws Exception {
+        try (Admin admin = Admin.create(kafka.base("test"));
+                var producer = new KafkaProducer<byte[], byte[]>(kafka.producer("test"))) {
+            admin.createTopics(List.of(topic("compacted", "compact"), topic("recreated", "delete")))
+                    .all()
+                    .get();
+            write(producer, "recreated", 30);
+            admin.deleteTopics(List.of("recreated")).all().get();
+            admin.createTopics(List.of(topic("recreated", "delete"))).all().get();
+            write(producer, "recreated", 10);
+            admin.deleteRecords(Map.of(new TopicPartition("recreated", 0), RecordsToDelete.beforeOffset(7)))
+                    .all()
+                    .get();
+            write(producer, "compacted", 20);
+            await().until(() -> files("compacted-0", ".log").size() < 10
+                    && files("recreated-0", ".log").size() < 10
+                    && !files(METADATA, ".checkpoint").isEmpty());
+        }
+    }
+
+    /** Each record has the same key, and a timestamp that makes Kafka begin a new segment. */
+    private static void write(KafkaProducer<byte[], byte[]> producer, String topic, int records) throws Exception {
+        long now = System.currentTimeMillis();
+        for (int i = 0; i < records; i++) {
+            producer.send(new ProducerRecord<>(topic, 0, now - 60_000 + 1_000L * i, new byte[1], new byte[1]))
+                    .get();
+        }
+    }
+
+    private static NewTopic topic(String name, String policy) {
+        return new NewTopic(name, 1, (short) 1).configs(Map.of("cleanup.policy", policy, "segment.ms", "100"));
+    }
+
+    private EmbeddedKafka launch() throws Exception {
+        return EmbeddedKafka.launch(directory, 0, settings -> {
+            settings.put("metadata.log.max.record.bytes.between.snapshots", "300");
+            settings.put("log.cleaner.backoff.ms", "100");
+            settings.put("log.initial.task.delay.ms", "0");
+            settings.put("log.retention.check.interval.ms", "100");
+        });
+    }
+
+    private List<Path> files(String partition, String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(partition))) {
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+}
