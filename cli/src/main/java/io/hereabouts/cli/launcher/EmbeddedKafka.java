@@ -1,5 +1,6 @@
 package io.hereabouts.cli.launcher;
 
+import io.hereabouts.cli.damage.KafkaDirectory;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -20,7 +22,9 @@ import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -74,8 +78,13 @@ public final class EmbeddedKafka implements AutoCloseable {
         PrivateFiles.restrict(Files.createDirectories(data));
         Path log = data.toAbsolutePath();
         Properties settings = settings(log, brokerPort, controllerPort);
+        Properties defaults = settings(log, brokerPort, controllerPort);
         customize.accept(settings);
         format(log, settings);
+        boolean isAlone = settings.get(VOTERS).equals(defaults.get(VOTERS));
+        if (isAlone && KafkaDirectory.hasCrashed(log)) {
+            unregisterCrashedBroker(defaults, controllerPort);
+        }
         KafkaRaftServer server = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
         EmbeddedKafka kafka = new EmbeddedKafka(server, brokerPort);
         try {
@@ -112,6 +121,36 @@ public final class EmbeddedKafka implements AutoCloseable {
             admin.describeCluster().nodes().get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("The embedded Kafka does not respond at " + bootstrapServers(), e);
+        }
+    }
+
+    /**
+     * Runs only the controller, to delete the registration of the broker that has crashed.
+     *
+     * <p>The new broker would otherwise take that registration for its own. It would load its group coordinator, unload
+     * it when the registration expires after 9 s, and load it again. On a busy machine, the two loads overlap, and
+     * Kafka 4.2 then activates the coordinator before it has read the groups. The members of the crashed process get no
+     * session timeout, so that each consumer group waits five minutes for them.
+     */
+    private static void unregisterCrashedBroker(Properties settings, int port)
+            throws IOException, InterruptedException {
+        settings.put("process.roles", "controller");
+        settings.put("listeners", "CONTROLLER://127.0.0.1:" + port);
+        settings.remove("advertised.listeners");
+        KafkaRaftServer controller = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
+        try {
+            controller.startup();
+            try (Admin admin =
+                    Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG, "127.0.0.1:" + port))) {
+                admin.unregisterBroker(1).all().get();
+            }
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof BrokerIdNotRegisteredException)) {
+                throw new IOException("Failed to unregister the Kafka broker that has crashed: " + e.getCause(), e);
+            }
+        } finally {
+            controller.shutdown();
+            controller.awaitShutdown();
         }
     }
 
