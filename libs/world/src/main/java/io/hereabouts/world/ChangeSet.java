@@ -41,7 +41,12 @@ public record ChangeSet(Map<EntityId, PhysicalEntity> upserts, Set<EntityId> del
     }
 
     public static Builder builder() {
-        return new Builder();
+        return new Builder(/* keepsDeletes= */ true);
+    }
+
+    /** Returns a builder for the first change set of a world model, which uses no memory for deleted entities. */
+    public static Builder builderForEmptyWorld() {
+        return new Builder(/* keepsDeletes= */ false);
     }
 
     public boolean isEmpty() {
@@ -58,8 +63,11 @@ public record ChangeSet(Map<EntityId, PhysicalEntity> upserts, Set<EntityId> del
 
         private final Map<EntityId, PhysicalEntity> upserts = new LinkedHashMap<>();
         private final Set<EntityId> deletes = new LinkedHashSet<>();
+        private final boolean keepsDeletes;
 
-        private Builder() {}
+        private Builder(boolean keepsDeletes) {
+            this.keepsDeletes = keepsDeletes;
+        }
 
         /** Adds or replaces the entity, and cancels an earlier delete of its id. */
         public Builder upsert(PhysicalEntity entity) {
@@ -71,7 +79,9 @@ public record ChangeSet(Map<EntityId, PhysicalEntity> upserts, Set<EntityId> del
         /** Deletes the entity with this id, and cancels an earlier upsert of the id. */
         public Builder delete(EntityId id) {
             upserts.remove(id);
-            deletes.add(id);
+            if (keepsDeletes) {
+                deletes.add(id);
+            }
             return this;
         }
 

@@ -30,6 +30,17 @@ final class ChangeSetAssembler {
         change.accept(part.changes);
     }
 
+    /**
+     * Counts a record that the caller has applied itself, and discards all change sets but the last. Only the last
+     * change set decides when the records so far are whole change sets. Must not be called after {@link #add}.
+     */
+    void count(ChangeSetHeader header) {
+        add(header, changes -> {});
+        if (parts.size() > 1) {
+            parts.pollFirstEntry();
+        }
+    }
+
     /** Returns the highest version of the buffered change sets, or 0 if the buffer is empty. */
     long last() {
         return parts.isEmpty() ? 0 : parts.lastKey();

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -218,8 +219,13 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         assembler = new ChangeSetAssembler();
         barrier = null;
         reader.seekToBeginning(partitions);
-        reader.readToEnd(this::read);
-        ChangeSet.Builder all = ChangeSet.builder();
+        // These records are not buffered by change set, because that would keep each version of an entity that Kafka
+        // has not compacted yet. The records of one entity are in order, because they share a partition.
+        ChangeSet.Builder all = ChangeSet.builderForEmptyWorld();
+        reader.readToEnd(record -> read(record, (header, change) -> {
+            change.accept(all);
+            assembler.count(header);
+        }));
         long version = 0;
         while (true) {
             for (Numbered next = next(); next != null; next = next()) {
@@ -278,6 +284,11 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
     private record Barrier(long known, Map<TopicPartition, Long> ends) {}
 
     private void read(ConsumerRecord<byte[], byte[]> record) {
+        read(record, assembler::add);
+    }
+
+    private void read(
+            ConsumerRecord<byte[], byte[]> record, BiConsumer<ChangeSetHeader, Consumer<ChangeSet.Builder>> target) {
         if (record.key() != null && Keys.isProbe(record.key())) {
             return;
         }
@@ -285,10 +296,10 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         try {
             header = ChangeSetHeader.of(record.headers())
                     .orElseThrow(() -> new UndecodableException("no change set header"));
-            assembler.add(header, change(record));
+            target.accept(header, change(record));
         } catch (UndecodableException | IllegalArgumentException e) {
             if (header != null) {
-                assembler.add(header, changes -> {});
+                target.accept(header, changes -> {});
             }
             if (skipped++ == 0) {
                 LOG.warn(

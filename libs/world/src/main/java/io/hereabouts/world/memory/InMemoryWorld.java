@@ -123,11 +123,11 @@ public final class InMemoryWorld implements WorldModel {
             throw new IllegalArgumentException(
                     "version is " + version + ", but the world is already at version " + before);
         }
-        if (version > before) {
+        if (version > before && before == 0) {
+            newest = newest.with(changes, version);
+            history.begin(version);
+        } else if (version > before) {
             advanceTo(changes, version);
-            if (before == 0) {
-                history.begin(version);
-            }
         }
         return version;
     }

@@ -41,6 +41,19 @@ class ChangeSetAssemblerTest {
     }
 
     @Test
+    void shouldWaitOnlyForTheLastOfTheCountedChangeSets() {
+        assembly.count(new ChangeSetHeader(5, 1));
+        assembly.count(new ChangeSetHeader(9, 2));
+        assembly.count(new ChangeSetHeader(7, 1));
+        assertThat(assembly.next(9)).isNull();
+
+        add(9, 2, "b");
+
+        assertThat(Objects.requireNonNull(assembly.next(9)).changes().deletes()).containsExactly(EntityId.of("b"));
+        assertThat(assembly.last()).isZero();
+    }
+
+    @Test
     void shouldEmitWhatIsLeftOfOneBeforeTheKnownOne() {
         add(5, 3, "a");
         add(9, 2, "b");
