@@ -112,7 +112,7 @@ final class EntityTable {
 
     /**
      * Adds all entities to the neighborhoods whose slices contain them, and deletes the entities that are in no slice.
-     * No entity may be in a neighborhood yet. This is cheaper than calling {@link #add} for each pair, because each
+     * Earlier memberships are replaced. This is cheaper than calling {@link #add} for each pair, because each
      * record is written once, at its final size.
      *
      * @param neighborhoods an exclusive upper bound on the neighborhood codes

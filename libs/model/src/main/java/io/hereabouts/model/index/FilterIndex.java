@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FilterIndex {
 
+    /** The number of unused entities that a bulk load may always keep, so that it rarely has to delete them. */
+    private static final int SPARE_ENTITIES_WHILE_LOADING = 65_536;
+
     private final EntityTable entities = new EntityTable();
     private final TopicFilters filters = new TopicFilters();
     private final PlainGroups plainGroups = new PlainGroups();
@@ -81,7 +84,7 @@ public final class FilterIndex {
 
     /**
      * Starts the initial bulk load of this empty index. Until {@link #loaded} is called, writes are much cheaper, but
-     * lookups find no entity in any neighborhood.
+     * the results of lookups are undefined.
      */
     public void load() {
         loading = true;
@@ -119,6 +122,10 @@ public final class FilterIndex {
         int[] wanted = entities.intern(ids);
         replace(neighborhood, wanted);
         slices.put(neighborhood, wanted, epoch, version);
+        if (loading && entities.size() > 2 * pairs + SPARE_ENTITIES_WHILE_LOADING) {
+            // This deletes the entities that only replaced or removed slices have contained.
+            entities.fill(neighborhoods.codes(), slices);
+        }
     }
 
     /** Removes the slice of a neighborhood, unless the slice was written after this epoch and version. */

@@ -52,6 +52,30 @@ class FilterIndexTest {
     }
 
     @Test
+    void shouldNotCollectTheEntitiesOfReplacedSlicesWhileItLoads() {
+        FilterIndex index = new FilterIndex(10, 0);
+        index.load();
+        index.applyInterest(shared("e1"), 1, 1);
+
+        for (int version = 1; version <= 200; version++) {
+            index.applySlice(CENTRE, 1, version, scooters(version));
+            assertThat(index.entities()).isLessThan(100_000);
+        }
+        index.loaded();
+
+        assertThat(index.entities()).isEqualTo(2_000);
+        assertThat(chosen(index, scooters(200))).containsOnly("e1");
+        assertThat(chosen(index, scooters(198))).containsOnly("");
+    }
+
+    /** Returns 2,000 entity ids, of which the next version replaces half. */
+    private static List<byte[]> scooters(int version) {
+        return IntStream.range(version * 1_000, version * 1_000 + 2_000)
+                .mapToObj(i -> utf8("scooter/" + i))
+                .toList();
+    }
+
+    @Test
     void shouldRerouteToAnotherEdgeAndBackOnlyIfThereIsNone() {
         FilterIndex index = new FilterIndex(10, 0);
         index.applyInterest(shared("e1"), 1, 2);
