@@ -2,10 +2,12 @@ package io.hereabouts.resolver.filters;
 
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.resolver.ownership.PartitionAssignment;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.BinaryOperator;
 
 /**
  * A summary of the slices and interests in the Kafka topic {@code filters}, which a resolver builds by reading the
@@ -15,11 +17,16 @@ import java.util.function.Predicate;
  * but a higher offset. Readers that follow the topic ignore it, but a reader that starts after log compaction sees only
  * that record. The entry of such a key is marked as <em>unreliable</em>, and must be written again or removed.
  *
- * <p>Not thread-safe.
+ * <p>A deleted key takes no memory. Instead, a key without an entry counts as deleted at the start of the highest epoch
+ * in which its {@link Writer} has deleted any key. Only a zombie writes an older epoch after that. Not thread-safe.
  */
 final class FilterInventory implements FilterListener {
 
-    private final Predicate<NeighborhoodId> owned;
+    /** The partitions of {@code filters} and {@code interests} whose records one resolver at a time writes in order. */
+    private record Writer(int filtersPartition, int interestsPartition) {}
+
+    private final PartitionAssignment assignment;
+    private final Map<Writer, EpochVersion> deletions = new HashMap<>();
     private final Map<EntryKey<NeighborhoodId>, SliceEntry> slices = new HashMap<>();
     private final Map<EntryKey<Interest>, InterestEntry> interests = new HashMap<>();
     private long highestEpoch;
@@ -27,11 +34,11 @@ final class FilterInventory implements FilterListener {
     /**
      * Creates an empty inventory.
      *
-     * @param owned selects the neighborhoods to keep; the records of other neighborhoods only count for
+     * @param assignment selects the neighborhoods to keep; the records of other neighborhoods only count for
      *     {@link #highestEpoch}
      */
-    FilterInventory(Predicate<NeighborhoodId> owned) {
-        this.owned = owned;
+    FilterInventory(PartitionAssignment assignment) {
+        this.assignment = assignment;
     }
 
     @Override
@@ -42,22 +49,48 @@ final class FilterInventory implements FilterListener {
             int count,
             int total,
             long worldVersion) {
-        slice(partition, neighborhood, new SliceEntry(epochVersion, true, true, count, total, worldVersion));
+        if (admit(neighborhood, epochVersion)) {
+            slices.compute(new EntryKey<>(partition, neighborhood), (key, old) -> {
+                EpochVersion last = old == null ? deletedAt(partition, neighborhood) : old.epochVersion;
+                boolean reliable = epochVersion.compareTo(last) >= 0;
+                return reliable || old == null
+                        ? new SliceEntry(reliable ? epochVersion : last, reliable, count, total, worldVersion)
+                        : old.unreliable();
+            });
+        }
     }
 
     @Override
     public void sliceDeleted(int partition, NeighborhoodId neighborhood, EpochVersion epochVersion) {
-        slice(partition, neighborhood, new SliceEntry(epochVersion, false, true, 0, 0, 0));
+        if (admit(neighborhood, epochVersion)) {
+            noteDeletion(partition, neighborhood, epochVersion);
+            slices.computeIfPresent(
+                    new EntryKey<>(partition, neighborhood),
+                    (key, old) -> epochVersion.compareTo(old.epochVersion) >= 0 ? null : old.unreliable());
+        }
     }
 
     @Override
     public void interestPut(int partition, Interest interest, EpochVersion epochVersion) {
-        interest(partition, interest, new InterestEntry(epochVersion, true, true));
+        if (admit(interest.neighborhood(), epochVersion)) {
+            interests.compute(new EntryKey<>(partition, interest), (key, old) -> {
+                EpochVersion last = old == null ? deletedAt(partition, interest.neighborhood()) : old.epochVersion;
+                boolean reliable = epochVersion.compareTo(last) >= 0;
+                return new InterestEntry(reliable ? epochVersion : last, reliable);
+            });
+        }
     }
 
     @Override
     public void interestDeleted(int partition, Interest interest, EpochVersion epochVersion) {
-        interest(partition, interest, new InterestEntry(epochVersion, false, true));
+        if (admit(interest.neighborhood(), epochVersion)) {
+            noteDeletion(partition, interest.neighborhood(), epochVersion);
+            interests.computeIfPresent(
+                    new EntryKey<>(partition, interest),
+                    (key, old) -> epochVersion.compareTo(old.epochVersion) >= 0
+                            ? null
+                            : new InterestEntry(old.epochVersion, /* reliable= */ false));
+        }
     }
 
     /**
@@ -69,49 +102,38 @@ final class FilterInventory implements FilterListener {
     }
 
     void forEachSlice(BiConsumer<EntryKey<NeighborhoodId>, SliceEntry> each) {
-        slices.forEach((key, entry) -> {
-            if (entry.present) {
-                each.accept(key, entry);
-            }
-        });
+        slices.forEach(each);
     }
 
     void forEachInterest(BiConsumer<EntryKey<Interest>, InterestEntry> each) {
-        interests.forEach((key, entry) -> {
-            if (entry.present) {
-                each.accept(key, entry);
-            }
-        });
+        interests.forEach(each);
     }
 
-    private void slice(int partition, NeighborhoodId neighborhood, SliceEntry entry) {
-        highestEpoch = Math.max(highestEpoch, entry.epochVersion.epoch());
-        if (owned.test(neighborhood)) {
-            slices.merge(
-                    new EntryKey<>(partition, neighborhood),
-                    entry,
-                    (old, late) -> late.epochVersion.compareTo(old.epochVersion) >= 0
-                            ? late
-                            : new SliceEntry(old.epochVersion, true, false, old.count, old.total, old.worldVersion));
-        }
+    /** Notes the epoch of a record, and returns whether this resolver owns the record's neighborhood. */
+    private boolean admit(NeighborhoodId neighborhood, EpochVersion epochVersion) {
+        highestEpoch = Math.max(highestEpoch, epochVersion.epoch());
+        return assignment.owns(neighborhood);
     }
 
-    private void interest(int partition, Interest interest, InterestEntry entry) {
-        highestEpoch = Math.max(highestEpoch, entry.epochVersion.epoch());
-        if (owned.test(interest.neighborhood())) {
-            interests.merge(
-                    new EntryKey<>(partition, interest),
-                    entry,
-                    (old, late) -> late.epochVersion.compareTo(old.epochVersion) >= 0
-                            ? late
-                            : new InterestEntry(old.epochVersion, true, false));
-        }
+    private void noteDeletion(int partition, NeighborhoodId neighborhood, EpochVersion epochVersion) {
+        deletions.merge(
+                new Writer(partition, assignment.partitionOf(neighborhood)),
+                new EpochVersion(epochVersion.epoch(), 0),
+                BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+
+    private EpochVersion deletedAt(int partition, NeighborhoodId neighborhood) {
+        return deletions.getOrDefault(new Writer(partition, assignment.partitionOf(neighborhood)), EpochVersion.NONE);
     }
 
     record EntryKey<T>(int partition, T id) {}
 
-    record SliceEntry(
-            EpochVersion epochVersion, boolean present, boolean reliable, int count, int total, long worldVersion) {}
+    record SliceEntry(EpochVersion epochVersion, boolean reliable, int count, int total, long worldVersion) {
 
-    record InterestEntry(EpochVersion epochVersion, boolean present, boolean reliable) {}
+        SliceEntry unreliable() {
+            return new SliceEntry(epochVersion, /* reliable= */ false, count, total, worldVersion);
+        }
+    }
+
+    record InterestEntry(EpochVersion epochVersion, boolean reliable) {}
 }

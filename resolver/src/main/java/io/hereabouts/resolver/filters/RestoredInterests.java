@@ -14,8 +14,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * beginning.
  *
  * <p>After the restore, the resolver processes the records from the committed offset again. This class stores the last
- * offset of each interest, so that an old withdrawal does not remove an interest that a later record has requested
- * again. Not thread-safe.
+ * offset of each current interest, so that an old withdrawal does not remove an interest that a later record has
+ * requested again. Not thread-safe.
  */
 final class RestoredInterests {
 
@@ -32,10 +32,11 @@ final class RestoredInterests {
             if (interest.isDirect()) {
                 return;
             }
-            lastOffsets.put(interest, record.offset());
             if (record.value() == null) {
                 descriptors.remove(interest);
+                lastOffsets.remove(interest);
             } else {
+                lastOffsets.put(interest, record.offset());
                 descriptors.put(
                         interest,
                         Framing.decode(record.value(), InterestRequest.class).getDescriptor());
@@ -56,7 +57,7 @@ final class RestoredInterests {
         return taken;
     }
 
-    /** Returns true if a restored record about the same interest has a higher offset. */
+    /** Returns true if the interest is current, and its restored request has a higher offset. */
     boolean isSuperseded(Interest interest, long offset) {
         return lastOffsets.getOrDefault(interest, -1L) > offset;
     }

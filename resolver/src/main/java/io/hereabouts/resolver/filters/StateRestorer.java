@@ -87,7 +87,7 @@ public final class StateRestorer {
         long begin = System.nanoTime();
         writer.beginEpoch();
         Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assignment.owned());
-        FilterInventory inventory = new FilterInventory(assignment::owns);
+        FilterInventory inventory = new FilterInventory(assignment);
         RestoredInterests interests = new RestoredInterests();
         TopicReader filters = TopicReader.openUnfiltered(
                 TopicReader.longPolling(kafka.consumer("hereabouts-resolver-filters-follower")));

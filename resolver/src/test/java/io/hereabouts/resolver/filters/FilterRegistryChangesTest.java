@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the filter registry handles changes of the world model, and a world model that is unavailable. */
 class FilterRegistryChangesTest {
 
-    private final FilterRegistry registry = registry(new FilterInventory(id -> true), 1);
+    private final FilterRegistry registry = registry(SampleFilters.emptyInventory(), 1);
 
     @Test
     void shouldResolveAgainOnlyWhatAChangeTouches() {
@@ -268,7 +268,7 @@ class FilterRegistryChangesTest {
 
     @Test
     void shouldWarnOfAnUnknownCategoryUntilAnEntityHasIt() {
-        FilterRegistry warning = SampleFilters.registry(new FilterInventory(id -> true), 1);
+        FilterRegistry warning = SampleFilters.registry(SampleFilters.emptyInventory(), 1);
         List<CategoryWarning> unknown =
                 List.of(new CategoryWarning(Category.of("later"), "no entity has the category 'later'"));
         warning.join(request(ID, 1), "a");

@@ -51,7 +51,7 @@ class FilterRegistryMovesTest {
     private final List<Write> writes = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private final List<StatusUpdate> statuses = new ArrayList<>();
-    private FilterRegistry registry = SampleFilters.registry(new FilterInventory(id -> true), 1);
+    private FilterRegistry registry = SampleFilters.registry(SampleFilters.emptyInventory(), 1);
     private int resolutions;
     private long resolutionMillis;
     private long now;
@@ -239,7 +239,7 @@ class FilterRegistryMovesTest {
     }
 
     private void takeOver(ActivationRequest held, String descriptor) throws Exception {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         for (Write write : writes) {
             var record = FilterRecords.toRecord("filters", write);
             FilterRecords.read(

@@ -142,7 +142,7 @@ class FilterRegistryRestoreTest {
 
     /** Returns a registry that takes over a neighborhood with one entity, which was resolved in world version 7. */
     private static FilterRegistry successor() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 1, 7);
         inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
         return registry(inventory, 2);
@@ -153,7 +153,7 @@ class FilterRegistryRestoreTest {
      * neighborhood was resolved in world version 7.
      */
     private static FilterRegistry successorWithReference() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 1, 7);
         inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
         FilterRegistry next = new FilterRegistry(

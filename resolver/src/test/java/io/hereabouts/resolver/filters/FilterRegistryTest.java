@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class FilterRegistryTest {
 
-    private final FilterRegistry registry = registry(new FilterInventory(id -> true), 1);
+    private final FilterRegistry registry = registry(SampleFilters.emptyInventory(), 1);
 
     @Test
     void shouldRefuseASecondNeighborhoodOfOneHandleAndForgetNothing() {
@@ -84,7 +84,7 @@ class FilterRegistryTest {
 
     @Test
     void shouldRemoveWhatANewResolutionNoLongerConcerns() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
         inventory.slicePut(3, ID, new EpochVersion(1, 1), 1, 2, 7);
         FilterRegistry next = registry(inventory, 2);
@@ -106,7 +106,7 @@ class FilterRegistryTest {
 
     @Test
     void shouldRelyOnCompleteSlicesThatAreHeld() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
         inventory.slicePut(1, ID, new EpochVersion(1, 1), 1, 2, 7);
         inventory.interestPut(0, interest(ID), new EpochVersion(1, 1));
@@ -123,7 +123,7 @@ class FilterRegistryTest {
 
     @Test
     void shouldNotRelyOnSlicesOfAnUnfinishedResolution() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         inventory.slicePut(0, ID, new EpochVersion(1, 1), 1, 2, 7);
         FilterRegistry next = registry(inventory, 2);
 

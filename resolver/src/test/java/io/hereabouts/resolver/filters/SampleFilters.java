@@ -7,6 +7,8 @@ import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.ownership.InputOffset;
+import io.hereabouts.resolver.ownership.PartitionAssignment;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.world.Footprint;
 import io.hereabouts.world.Resolution;
@@ -28,6 +30,12 @@ final class SampleFilters {
     static final EntityId GONE = EntityId.of("zone/gone");
 
     private SampleFilters() {}
+
+    /** Returns an empty inventory of a resolver that owns all 12 partitions of {@code interests}. */
+    static FilterInventory emptyInventory() {
+        return new FilterInventory(
+                new PartitionAssignment("interests", Set.copyOf(TopicAdmin.partitions("interests", 12)), 12));
+    }
 
     static FilterRegistry registry(FilterInventory inventory, long epoch) {
         return new FilterRegistry(inventory, epoch, PARTITIONS, 100, 1, descriptor -> footprint("here"));

@@ -122,7 +122,7 @@ final class SimulatedFilters {
     }
 
     FilterInventory inventory() {
-        FilterInventory inventory = new FilterInventory(id -> true);
+        FilterInventory inventory = SampleFilters.emptyInventory();
         for (Write write : log) {
             if (write instanceof Write.PutSlice w) {
                 inventory.slicePut(

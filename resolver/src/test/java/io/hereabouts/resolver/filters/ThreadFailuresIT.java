@@ -106,7 +106,7 @@ class ThreadFailuresIT {
             FilterWriter closed = new FilterWriter(kafka, TOPICS, metrics);
             closed.close();
             InterestProcessor processor = new InterestProcessor(
-                    new FilterRegistry(new FilterInventory(id -> true), 1, 1, 0, 1, ResolutionExecutor::footprint),
+                    new FilterRegistry(SampleFilters.emptyInventory(), 1, 1, 0, 1, ResolutionExecutor::footprint),
                     new RestoredInterests(),
                     epoch,
                     closed,
