@@ -74,6 +74,12 @@ public record TopicCatalogue(
 
     private static final int FIXED_PARTITIONS = 12;
 
+    /**
+     * The {@code max.compaction.lag.ms} of all compacted topics. Without it, Kafka appends to a segment for up to a
+     * week, and compacts a partition only when half of it is new, so that deleted data can stay on disk for ever.
+     */
+    private static final String MAX_COMPACTION_LAG_MILLIS = "86400000";
+
     /** The size limit in {@code retained}: the largest publication plus a key with a topic name of 65,535 bytes. */
     private static final String MAX_RETAINED_BYTES = String.valueOf(2_097_152 + 131_072);
 
@@ -415,6 +421,8 @@ public record TopicCatalogue(
                 Map.of(
                         TopicConfig.CLEANUP_POLICY_CONFIG,
                         TopicConfig.CLEANUP_POLICY_COMPACT,
+                        TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
+                        MAX_COMPACTION_LAG_MILLIS,
                         // Segments are small because Kafka compacts only closed segments, and a compacted changelog is
                         // restored faster.
                         TopicConfig.SEGMENT_BYTES_CONFIG,
@@ -467,6 +475,7 @@ public record TopicCatalogue(
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
         settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "LogAppendTime");
         settings.put(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "600000");
+        settings.put(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, MAX_COMPACTION_LAG_MILLIS);
         settings.putIfAbsent(TopicConfig.DELETE_RETENTION_MS_CONFIG, "86400000");
         return settings;
     }

@@ -118,9 +118,9 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /**
-     * Applies {@code topics.retention} to existing Kafka topics, together with the specified segment limits,
-     * because Kafka frees disk space only in whole segments. Warns of a shortened retention, and of each change that
-     * Kafka refuses.
+     * Applies {@code topics.retention} to existing Kafka topics, together with the specified segment limits, because
+     * Kafka frees disk space only in whole segments. Also lowers {@code max.compaction.lag.ms} to the specified value,
+     * but never raises it. Warns of a shortened retention, and of each change that Kafka refuses.
      *
      * @param mayShorten whether the retention may be shortened, which deletes records
      */
@@ -129,13 +129,19 @@ public final class TopicAdmin implements AutoCloseable {
         for (TopicSpec topic : topics) {
             Map<String, String> actual = settingsOf(admin, topic.name());
             for (String key : List.of(
-                    TopicConfig.RETENTION_MS_CONFIG, TopicConfig.SEGMENT_MS_CONFIG, TopicConfig.SEGMENT_BYTES_CONFIG)) {
+                    TopicConfig.RETENTION_MS_CONFIG,
+                    TopicConfig.SEGMENT_MS_CONFIG,
+                    TopicConfig.SEGMENT_BYTES_CONFIG,
+                    TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG)) {
                 String wanted = topic.settings().get(key);
                 String found = actual.get(key);
                 if (wanted == null || found == null || wanted.equals(found)) {
                     continue;
                 }
                 boolean isLowered = Long.parseLong(found) < 0 || Long.parseLong(wanted) < Long.parseLong(found);
+                if (!isLowered && key.equals(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG)) {
+                    continue;
+                }
                 boolean shortens = isLowered && key.equals(TopicConfig.RETENTION_MS_CONFIG);
                 if (!shortens) {
                     alter(topic.name(), key, wanted);

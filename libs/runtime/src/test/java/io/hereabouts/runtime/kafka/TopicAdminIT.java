@@ -83,6 +83,30 @@ class TopicAdminIT {
     }
 
     @Test
+    void shouldLimitTheCompactionLagOfExistingTopicsButKeepALowerLimit() throws Exception {
+        TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
+        TopicSpec changelog = topics.trackerChangelog();
+        TopicSpec generations = topics.generationsTopic();
+        TopicSpec filters = topics.ofGeneration().get(1);
+        KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
+        try (TopicAdmin topicAdmin = new TopicAdmin(connection, topics);
+                Admin admin = Admin.create(connection.base("test"))) {
+            topicAdmin.create(List.of(
+                    filters.with(Map.of("max.compaction.lag.ms", "3600000")),
+                    changelog.with(changelog.required()),
+                    generations.with(generations.required())));
+
+            topicAdmin.applyRetention(List.of(filters, changelog, generations), /* mayShorten= */ false);
+
+            for (TopicSpec topic : List.of(changelog, generations)) {
+                await().untilAsserted(() -> assertThat(TopicAdmin.settingsOf(admin, topic.name()))
+                        .containsEntry("max.compaction.lag.ms", "86400000"));
+            }
+            assertThat(TopicAdmin.settingsOf(admin, filters.name())).containsEntry("max.compaction.lag.ms", "3600000");
+        }
+    }
+
+    @Test
     void shouldLetAProcessStartWhileAPartitionExpansionHasClosedThePublications() throws Exception {
         TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
         TopicSpec publications = topics.ofGeneration().get(0);
