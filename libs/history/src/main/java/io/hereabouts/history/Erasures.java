@@ -1,6 +1,7 @@
 package io.hereabouts.history;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.hereabouts.history.Change.Erasure;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.history.Change.Message;
@@ -43,15 +44,13 @@ final class Erasures {
                 pending.add(request);
             }
             if (request.task() != null) {
+                List<String> moving = erasedIds(sql, "moving_geofences", "moving_entity", request, request.task());
+                // The ids must stay for withoutErasedEncounters, although no row will refer to them any more.
+                EventTables.markMoving(sql, Maps.toMap(moving, id -> request.arrived()));
                 for (String table : List.of("events", "visits")) {
                     eraseRows(sql, table, "entity", erasedIds(sql, table, "entity", request, request.task()), request);
                     // An encounter with a moving geofence reveals where that entity was. A visit to a site does not.
-                    eraseRows(
-                            sql,
-                            table,
-                            "geofence",
-                            erasedIds(sql, "moving_geofences", "moving_entity", request, request.task()),
-                            request);
+                    eraseRows(sql, table, "geofence", moving, request);
                 }
             }
         }

@@ -1,17 +1,17 @@
 package io.hereabouts.history;
 
+import com.google.common.collect.Comparators;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.model.geofence.Location;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the table {@code events}, and deletes expired events and visits. Stateless. */
+/** Writes the table {@code events}, and deletes expired events, visits and moving geofences. Stateless. */
 final class EventTables {
 
     /** The number of expired rows that one transaction deletes. The recorder may have to wait for that transaction. */
@@ -22,14 +22,14 @@ final class EventTables {
     /** Stores events, which must be in order for each entity. */
     static void insert(Sql sql, List<Event> all) throws SQLException {
         // Only an event at a moving geofence has a distance, and the first event of a visit always has one.
-        sql.batch(
-                "INSERT INTO moving_geofences VALUES (?) ON CONFLICT DO NOTHING",
-                all.stream()
-                        .map(Event::details)
-                        .filter(event -> event.distance() != null)
-                        .flatMap(event -> Stream.ofNullable(event.geofence()))
-                        .collect(Collectors.toCollection(TreeSet::new)),
-                List::of);
+        Map<String, Instant> moving = new TreeMap<>();
+        for (Event event : all) {
+            String geofence = event.details().geofence();
+            if (geofence != null && event.details().distance() != null) {
+                moving.merge(geofence, event.arrived(), Comparators::max);
+            }
+        }
+        markMoving(sql, moving);
         List<Event> events = Erasures.withoutErasedEncounters(sql, all);
         sql.batch(
                 """
@@ -41,6 +41,17 @@ final class EventTables {
                 EventTables::eventRow);
         VisitTable.apply(sql, events);
         SizeLimit.countWithEvents(sql, events, Event::arrived, SizeLimit::bytesOf);
+    }
+
+    /** Stores that entities are moving geofences, each with the time from which its row may expire. */
+    static void markMoving(Sql sql, Map<String, Instant> lastUsed) throws SQLException {
+        // Updating an existing row keeps a concurrent deletion from removing it before the events are committed.
+        sql.batch(
+                "INSERT INTO moving_geofences VALUES (?, ?) ON CONFLICT (moving_entity)"
+                        + " DO UPDATE SET last_used = excluded.last_used"
+                        + " WHERE moving_geofences.last_used < excluded.last_used",
+                lastUsed.entrySet(),
+                each -> List.of(each.getKey(), each.getValue()));
     }
 
     private static List<?> eventRow(Event change) {
@@ -76,7 +87,19 @@ final class EventTables {
                 .findAny()
                 .map(events -> events.keptSince(now))
                 .orElse(Instant.EPOCH);
-        return deleteSome(sql, Instant.EPOCH, before);
+        return deleteSome(sql, Instant.EPOCH, before) || deleteUnusedMovingGeofences(sql, before, now);
+    }
+
+    /** A moving geofence stays while any row refers to it, because it hides these rows from readers with a scope. */
+    private static boolean deleteUnusedMovingGeofences(Sql sql, Instant before, Instant now) throws SQLException {
+        sql.dialect().allowLongStatements(sql);
+        sql.update("UPDATE moving_geofences SET last_used = ? WHERE last_used IS NULL", now);
+        return delete(
+                sql,
+                "moving_geofences",
+                "last_used < ? AND NOT EXISTS (SELECT 1 FROM events WHERE geofence = moving_entity)"
+                        + " AND NOT EXISTS (SELECT 1 FROM visits WHERE geofence = moving_entity)",
+                before);
     }
 
     /** Deletes like {@link #deleteExpired}, among the rows that arrived between two full hours. */

@@ -1281,6 +1281,33 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldDeleteTheIdOfAMovingGeofenceWhenNoEventOrVisitCanReferToIt() throws Exception {
+        String near = ", \"distance\": 5";
+        Partition log = new Partition();
+        for (String truck : List.of("ended", "erased", "migrated", "open")) {
+            log.add(day(0), VAN, event(EVENTS, "enter", truck, day(0), day(0), near));
+        }
+        log.add(day(0), VAN, event(EVENTS, "exit", "ended", day(0), day(0).plusSeconds(1), ""))
+                .add(day(2), "erased", fix(ERASE, day(2), 0, ""), new TaskHeader(0, 1).toHeaders())
+                .add(day(2), VAN, event(EVENTS, "exit", "migrated", day(0), day(2), ""))
+                .recordWith(ALL_EVENTS);
+        database.write(sql -> {
+            sql.update("DELETE FROM moving_geofences WHERE moving_entity = 'migrated'");
+            sql.update("INSERT INTO moving_geofences (moving_entity) VALUES ('migrated')");
+        });
+
+        Recorder.deleteExpired(database, day(4));
+        assertThat(movingGeofences()).containsExactly("erased", "migrated", "open");
+        Recorder.deleteExpired(database, day(9));
+        assertThat(movingGeofences()).containsExactly("open");
+    }
+
+    private List<String> movingGeofences() throws HistoryException {
+        return database.read(sql ->
+                sql.list(new Select("moving_entity", "moving_geofences").then("ORDER BY 1"), row -> row.getString(1)));
+    }
+
+    @Test
     void shouldDeriveVisitsFromEventsAndKeepAnOpenVisitBeyondTheEvents() throws Exception {
         Instant later = NOON.plusSeconds(60);
         new Partition()
