@@ -137,6 +137,7 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
 
     private void start(TopicCatalogue topics) throws InterruptedException {
         prepareChangelog(topics);
+        local.discardOtherGenerations(topics);
         local.discardTruncatedStores(topics);
         local.discardUnusableProcessId(topics);
         long lost = groups.offsets(topics).values().stream()

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.kafka.TransactionInspector;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.time.TrackerGroups;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -26,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discards the parts of Kafka Streams' state directory that no longer match Kafka after a log truncation: the stores,
- * and the process id, from which Kafka Streams derives its transactional ids. Not thread-safe.
+ * Discards the parts of Kafka Streams' state directory that no longer match Kafka after a log truncation or a
+ * partition expansion: the stores, and the process id, from which Kafka Streams derives its transactional ids. Not
+ * thread-safe.
  */
 public final class LocalState implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
@@ -113,6 +117,25 @@ public final class LocalState implements AutoCloseable {
             LOG.warn("Cannot compare the state stores with their changelog: {}", e.toString());
         } catch (ExecutionException e) {
             throw new KafkaException(e);
+        }
+    }
+
+    /**
+     * Deletes the directories of all other generations. A tracker that was stopped during a partition expansion still
+     * has its old stores. Kafka Streams must not be running.
+     */
+    public void discardOtherGenerations(TopicCatalogue topics) {
+        String first = topics.at(Generation.first(1)).trackerGroup();
+        Pattern names = Pattern.compile(Pattern.quote(first) + "(\\.g\\d+)?");
+        File[] others = stateDirectory
+                .toFile()
+                .listFiles((parent, name) -> names.matcher(name).matches() && !name.equals(topics.trackerGroup()));
+        for (File other : others == null ? new File[0] : others) {
+            try {
+                Utils.delete(other);
+            } catch (IOException e) {
+                LOG.warn("Cannot delete the unused state stores in {}: {}", other, e.toString());
+            }
         }
     }
 

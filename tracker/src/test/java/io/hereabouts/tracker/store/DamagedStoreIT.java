@@ -66,9 +66,12 @@ class DamagedStoreIT {
             change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
             Utils.delete(tasks.resolve("0_8/rocksdb").toFile());
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
+            Path otherGeneration = tasks.resolveSibling(tasks.getFileName() + ".g2");
+            Files.createDirectories(otherGeneration.resolve("0_0"));
 
             runUntilAllEntitiesAreStored(config);
             assertThat(intact).as("an intact store is kept").exists();
+            assertThat(otherGeneration).as("the stores of another generation").doesNotExist();
 
             Files.createFile(tasks.resolve("stores-open"));
             runUntilAllEntitiesAreStored(config);
