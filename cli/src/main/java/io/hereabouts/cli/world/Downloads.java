@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.LocalFile;
 import io.hereabouts.world.importing.WorldFile;
@@ -28,8 +29,9 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /**
- * Downloads the URLs of an import to temporary files, which are deleted when the process exits. A file is named after
- * the host and its format, because any other part of a URL may be a key. Not thread-safe.
+ * Downloads the URLs of an import to temporary files, which are deleted when the process exits, or after a kill by the
+ * next download. A file is named after the host and its format, because any other part of a URL may be a key. Not
+ * thread-safe.
  */
 final class Downloads {
 
@@ -72,7 +74,7 @@ final class Downloads {
     Path fetch(String url) throws IOException {
         HttpResource resource = HttpResource.of(url, headerLines, System::getenv);
         String host = resource.toString().replaceAll("^\\w+://|:\\d+$", "").replaceAll("[^\\w.-]", "_");
-        Path directory = temporary(Files.createTempDirectory("hereabouts-download"));
+        Path directory = temporary(TemporaryFiles.createDirectory("download"));
         Path part = temporary(directory.resolve("part"));
         try {
             transfer(

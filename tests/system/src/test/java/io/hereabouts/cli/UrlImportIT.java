@@ -8,6 +8,8 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Launcher;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +25,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -174,6 +177,26 @@ class UrlImportIT {
 
     private CommandResult deleteMissingWells(String url) {
         return world("import", url, "--id", "id", "--category", "well", "--delete-missing", "--yes");
+    }
+
+    @Test
+    void shouldDeleteTheDownloadOfAKilledCommandWithTheNextDownload(@TempDir Path temporary) throws Exception {
+        List<String> options = List.of("-Djava.io.tmpdir=" + temporary);
+        String endless = serve("mills", exchange -> exchange.sendResponseHeaders(200, 0));
+        try (ChildProcess killed =
+                Launcher.command("world", "validate", endless).options(options).start()) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(temporary).isDirectoryRecursivelyContaining("glob:**/part"));
+            killed.kill();
+        }
+
+        try (ChildProcess next = Launcher.command("world", "validate", serve("mills", MILL), "--category", "mill")
+                .options(options)
+                .start()) {
+            assertThat(next.awaitExit(Duration.ofMinutes(1))).isZero();
+        }
+
+        assertThat(temporary).isEmptyDirectory();
     }
 
     @Test
