@@ -53,7 +53,11 @@ abstract class ConnectorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         StackSettings settings = options.load(DEFAULTS, Map.of());
-        ConnectorConfig config = config(Settings.topics(settings));
+        return run(config(Settings.topics(settings)), settings);
+    }
+
+    /** Runs the sink or source, and returns the exit code. */
+    int run(ConnectorConfig config, StackSettings settings) throws Exception {
         return ComponentProcess.run(config.kind(), settings, waits -> Component.start(config, settings, waits), spec);
     }
 

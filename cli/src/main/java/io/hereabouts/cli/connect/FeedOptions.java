@@ -29,6 +29,11 @@ final class FeedOptions {
             description = "the time between two polls of a feed, such as 15s or 2m, unless the feed asks for more")
     private String every = "30s";
 
+    @Option(
+            names = "--remove",
+            description = "remove all items of a feed that you no longer poll, and exit; stop its source first")
+    boolean remove;
+
     @Mixin
     private HeaderFileOption headerFile = new HeaderFileOption();
 

@@ -1,13 +1,18 @@
 package io.hereabouts.cli.connect;
 
+import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.EventWindow;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.feed.FeedSourceConfig;
 import io.hereabouts.connectors.source.kafka.KafkaSourceConfig;
 import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,6 +146,19 @@ public final class SourceCommand extends ConnectorCommand {
         }
         return new KafkaSourceConfig(
                 name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
+    }
+
+    @Override
+    int run(ConnectorConfig config, StackSettings settings) throws Exception {
+        if (!(feed.remove && config instanceof FeedSourceConfig retired)) {
+            return super.run(config, settings);
+        }
+        try {
+            retired.removeItems(settings, WorldAccess.topics(settings));
+            return 0;
+        } catch (ConnectorException e) {
+            throw new FailedException(String.valueOf(e.getMessage()));
+        }
     }
 
     private List<String> optionsOf(String mixin) {

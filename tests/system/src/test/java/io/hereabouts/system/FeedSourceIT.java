@@ -237,6 +237,17 @@ class FeedSourceIT {
         assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds()))
                 .as("three items and the owner record")
                 .hasSize(4);
+
+        second.kill();
+        ChildProcess removal = source("test", "--remove");
+
+        assertThat(removal.awaitExit(TIMEOUT)).isZero();
+        assertThat(removal.output()).contains("removed 3 items of the source test");
+        assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds())).isEmpty();
+        eventually(() -> {
+            assertThat(values("bike/", JsonNode::toString)).isEmpty();
+            assertThat(retainedEntities()).isEmpty();
+        });
     }
 
     @Test
@@ -264,7 +275,7 @@ class FeedSourceIT {
     }
 
     @Test
-    void shouldStopWhenAnotherSourceWithItsIdHasStarted() throws Exception {
+    void shouldStopForAnotherSourceWithItsIdAndWarnOfOneWithItsItems() throws Exception {
         server.serve(scooters("a", 2));
         ChildProcess first = source().awaitReady();
 
@@ -274,7 +285,9 @@ class FeedSourceIT {
         assertThat(first.output()).contains("another source with the id test has taken over");
         assertThat(second.output()).contains("listed 2, changed 0, removed 0");
         assertThat(second.terminate(TIMEOUT)).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
-        assertThat(second.output()).doesNotContain("Exception");
+        assertThat(second.output()).doesNotContain("Exception", "has published");
+
+        assertThat(source("other").awaitReady().output()).contains("The source test has published bike/a");
     }
 
     @Test
@@ -395,6 +408,10 @@ class FeedSourceIT {
     }
 
     private ChildProcess source() throws IOException {
+        return source("test");
+    }
+
+    private ChildProcess source(String id, Object... options) throws IOException {
         Path headers = Files.writeString(directory.resolve("key.txt"), "X-Key: " + FeedServer.KEY + "\n");
         ChildProcess source = cluster.add(Launcher.command("source")
                 .heap(256)
@@ -403,7 +420,8 @@ class FeedSourceIT {
                         "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", cluster.kafka.bootstrapServers(),
                         "HEREABOUTS_TOPICS_PREFIX", cluster.topics.prefix(),
                         "HEREABOUTS_TOPICS_PARTITIONS", String.valueOf(cluster.topics.partitions())))
-                .arguments(server.url(), "--id=test", "--every=50ms", "--header-file", headers)
+                .arguments(server.url(), "--id=" + id, "--every=50ms", "--header-file", headers)
+                .arguments(options)
                 .quiet()
                 .start());
         sources.add(source);

@@ -2,8 +2,10 @@ package io.hereabouts.connectors.source.feed;
 
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -34,5 +36,25 @@ public record FeedSourceConfig(
     public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws InvalidSettingsException {
         return FeedSource.launch(this, new FeedWriter(id, settings, topics), metrics);
+    }
+
+    /**
+     * Removes all items that the source with this id has published, without polling the feed, and blocks until Kafka
+     * has acknowledged that. The call can be repeated after a failure.
+     *
+     * @throws ConnectorException if Kafka fails, or if the source has no items
+     */
+    public void removeItems(StackSettings settings, TopicCatalogue topics)
+            throws ConnectorException, InvalidSettingsException, InterruptedException {
+        try (FeedWriter writer = new FeedWriter(id, settings, topics)) {
+            int removed = writer.removeAll(mapping == null ? ReadyMappings.any() : mapping, System.currentTimeMillis());
+            if (removed == 0) {
+                throw new ConnectorException(
+                        "the source " + id + " has no items; give the URL or the --id with which it has run");
+            }
+            out.accept("removed " + removed + " items of the source " + id);
+        } catch (SinkFailedException e) {
+            throw new ConnectorException(e.getMessage() + "; run the command again");
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.hereabouts.connectors.source.feed;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Maps;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -76,11 +78,9 @@ final class FeedWriter implements AutoCloseable {
     private final UserPropertyNames names;
     private final PublishedItems published = new PublishedItems();
 
-    /** The id of the source of each item that other sources have stored. The first listing is compared with them. */
-    private final Map<RetainedKey, String> ofOthers = new HashMap<>();
-
     private long ownerOffset = NOT_OWNER;
     private boolean isFenced;
+    private boolean hasCheckedOtherSources;
     private @Nullable Producer<byte[], byte[]> producer;
     private @Nullable PublicationSink sink;
 
@@ -101,22 +101,25 @@ final class FeedWriter implements AutoCloseable {
     }
 
     private void restore(ConsumerRecord<byte[], byte[]> record) {
-        String[] key = new String(record.key(), StandardCharsets.UTF_8).split("\0", 2);
-        boolean isOwn = key[0].equals(id);
+        String[] key = keyOf(record);
+        if (!key[0].equals(id)) {
+            return;
+        }
         if (key.length == 1 || record.offset() > ownerOffset) {
-            isFenced |= isOwn && key.length == 1 && record.offset() > ownerOffset;
+            isFenced |= key.length == 1 && record.offset() > ownerOffset;
             return;
         }
         try {
             RetainedKey item = RetainedKey.parse(key[1].getBytes(StandardCharsets.UTF_8));
-            if (isOwn) {
-                published.put(item, record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
-            } else {
-                ofOthers.compute(item, (same, other) -> record.value() == null ? null : key[0]);
-            }
+            published.put(item, record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
         } catch (UndecodableException | IOException e) {
             LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
         }
+    }
+
+    /** Returns the id of the source, followed by the item unless this is an owner record. */
+    private static String[] keyOf(ConsumerRecord<byte[], byte[]> record) {
+        return new String(record.key(), StandardCharsets.UTF_8).split("\0", 2);
     }
 
     PublishedItems published() {
@@ -151,6 +154,21 @@ final class FeedWriter implements AutoCloseable {
         }
     }
 
+    /**
+     * Removes all items like an empty listing, and then deletes the owner record. Returns the number of items.
+     *
+     * @param mapping decides whether retained messages are cleared
+     */
+    int removeAll(RowMapping mapping, long now) throws SinkFailedException, ConnectorException, InterruptedException {
+        Changes changes = apply(new FeedListing(Map.of(), 0, Set.of(), null), mapping, now, now);
+        try {
+            send(id, null).get();
+        } catch (KafkaException | ExecutionException e) {
+            throw new SinkFailedException("Failed to use Kafka topic " + topic + ": " + e.getMessage(), e);
+        }
+        return changes.removed().size();
+    }
+
     private void requireOwnership() throws ConnectorException, ExecutionException, InterruptedException {
         if (ownerOffset == NOT_OWNER) {
             ownerOffset = send(id, new byte[0]).get().offset();
@@ -182,19 +200,30 @@ final class FeedWriter implements AutoCloseable {
         }
     }
 
+    /** Reads the Kafka topic again for the first listing, so that the items of other sources need no memory. */
     private void warnOfOtherSources(FeedListing listing) {
-        if (!ofOthers.isEmpty()) {
-            listing.items().keySet().stream()
-                    .filter(ofOthers::containsKey)
-                    .findFirst()
-                    .ifPresent(item -> LOG.warn(
-                            "The source {} has published {} too. If that was this feed, continue with its --id. If it"
-                                    + " is another feed, the two overwrite each other, so give --mapping with another"
-                                    + " 'to' and 'entity'",
-                            ofOthers.get(item),
-                            item.entity()));
-            ofOthers.clear();
+        if (hasCheckedOtherSources) {
+            return;
         }
+        Map<String, RetainedKey> listed =
+                Maps.uniqueIndex(listing.items().keySet(), item -> new String(item.bytes(), StandardCharsets.UTF_8));
+        Map<RetainedKey, String> ofOthers = new HashMap<>();
+        TopicReader.readAll(kafka, topic, record -> {
+            String[] key = keyOf(record);
+            RetainedKey item = key.length == 1 || key[0].equals(id) ? null : listed.get(key[1]);
+            if (item != null) {
+                ofOthers.compute(item, (same, other) -> record.value() == null ? null : key[0]);
+            }
+        });
+        ofOthers.entrySet().stream()
+                .findFirst()
+                .ifPresent(other -> LOG.warn(
+                        "The source {} has published {} too. If that was this feed, continue with its --id. If it"
+                                + " is another feed, the two overwrite each other, so give --mapping with another"
+                                + " 'to' and 'entity'",
+                        other.getValue(),
+                        other.getKey().entity()));
+        hasCheckedOtherSources = true;
     }
 
     private void store(Map<RetainedKey, @Nullable Entry> entries)

@@ -32,7 +32,7 @@ final class ReadyMappings {
         StringBuilder hints = new StringBuilder();
         for (ListRule rule : ListRule.all()) {
             try {
-                RowMapping mapping = RowMapping.parseForFeed(rule.mapping());
+                RowMapping mapping = parse(rule);
                 Collection<FeedItem> items =
                         FeedListing.of(mapping, answer, now).items().values();
                 out.accept(
@@ -43,8 +43,6 @@ final class ReadyMappings {
                 return mapping;
             } catch (UnusableException e) {
                 hints.append(e.hasList() ? "\n  " + rule.format() + ": " + e.getMessage() : "");
-            } catch (InvalidDocumentException e) {
-                throw new IllegalStateException("The ready rule '" + rule.format() + "' is no valid mapping", e);
             }
         }
         throw new ConnectorException("no ready rule fits the answer, so nothing was published. The ready rules read the"
@@ -52,6 +50,19 @@ final class ReadyMappings {
                 + " the vehicle positions of GTFS Realtime, and GeoJSON features. For"
                 + " another feed, give --mapping; see docs/guides/feeds.md. To load places, such as GBFS's"
                 + " station_information, use 'hereabouts world import'" + hints);
+    }
+
+    /** Returns one of the ready rules. All of them retain their items. */
+    static RowMapping any() {
+        return parse(ListRule.all().get(0));
+    }
+
+    private static RowMapping parse(ListRule rule) {
+        try {
+            return RowMapping.parseForFeed(rule.mapping());
+        } catch (InvalidDocumentException e) {
+            throw new IllegalStateException("The ready rule '" + rule.format() + "' is no valid mapping", e);
+        }
     }
 
     private static String describe(FeedItem item) {
