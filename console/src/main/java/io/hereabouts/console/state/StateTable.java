@@ -195,7 +195,7 @@ public final class StateTable implements StateFollower.Table {
                 if (incomplete.add(row.owner()) && incomplete.size() == 1) {
                     LOG.warn(
                             "The console omits entities such as {}, because the latest state exceeds {} bytes; raise"
-                                    + " -Xmx or console.state-bytes, or forget entities, and restart the console",
+                                    + " -Xmx or console.state-bytes, and restart the console",
                             row.id(),
                             maxBytes);
                 }
