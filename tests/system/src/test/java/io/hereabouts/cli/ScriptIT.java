@@ -54,6 +54,16 @@ class ScriptIT {
                 .contains("-XX:+UseParallelGC", "-XX:CICompilerCount=2", "-XX:MaxHeapSize=67108864");
     }
 
+    /** The real JVM runs, but the amount of memory in its answer is replaced, because a cgroup would need root. */
+    @ParameterizedTest
+    @CsvSource({"65536K, 192", "512M, 192", "1024M, 384", "2048M, 1152", "4096M, 2048", "128G, 2048"})
+    void shouldFitTheHeapIntoTheMemoryLimit(String memory, long heapMegabytes) throws IOException {
+        String java = "'%s/bin/java' -XX:+PrintCommandLineFlags \"$@\" 2>&1 | sed 's/ Memory: [0-9]*[MG]$/ Memory: %s/'"
+                .formatted(System.getProperty("java.home"), memory);
+
+        assertThat(runWithJava("up", java).output()).contains("-XX:MaxHeapSize=" + (heapMegabytes << 20) + " ");
+    }
+
     /** On a Mac without a JDK, {@code java} is a program that only prints an error. */
     @Test
     void shouldShowTheErrorOfAJavaThatDoesNotRun() throws IOException {

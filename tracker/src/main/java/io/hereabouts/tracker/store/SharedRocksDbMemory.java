@@ -10,8 +10,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * Limits the native memory of all state stores in a process to about 192 MiB. By default, the store of each partition
- * would take up to 100 MiB.
+ * Limits the native memory of all state stores in a process to about 192 MiB, or proportionally less if the heap is
+ * smaller than 1 GiB. By default, the store of each partition would take up to 100 MiB.
  */
 public final class SharedRocksDbMemory implements RocksDBConfigSetter {
 
@@ -19,8 +19,9 @@ public final class SharedRocksDbMemory implements RocksDBConfigSetter {
         RocksDB.loadLibrary();
     }
 
-    private static final Cache CACHE = new LRUCache(192L << 20);
-    private static final WriteBufferManager WRITE_BUFFERS = new WriteBufferManager(96L << 20, CACHE);
+    private static final long BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() * 3 / 16);
+    private static final Cache CACHE = new LRUCache(BYTES);
+    private static final WriteBufferManager WRITE_BUFFERS = new WriteBufferManager(BYTES / 2, CACHE);
 
     /** Returns the options for a database that does not belong to Kafka Streams. The caller must close them. */
     public static Options newOptions() {
