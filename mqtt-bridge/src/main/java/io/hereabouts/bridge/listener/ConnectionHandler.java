@@ -30,7 +30,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +55,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     /** The time from the start of a connection until its CONNECT must have arrived, including all handshakes. */
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
-
-    /** The interval at which a takeover checks whether the earlier connection has been read to its end. */
-    private static final Duration TAKEOVER_CHECK = Duration.ofMillis(100);
 
     /** The longest time that a will waits until Kafka has stored the last messages of its connection. */
     private static final Duration WILL_TIMEOUT = Duration.ofSeconds(2);
@@ -115,7 +111,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     private boolean isReported;
     private boolean exceedsMemory;
     private boolean hasFailed;
-    private OptionalLong takeoverDeadline = OptionalLong.empty();
+    private @Nullable Takeover takeover;
     private @Nullable Terms terms;
     private @Nullable Listener listener;
     private @Nullable Accepted accepted;
@@ -243,6 +239,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             hasUnflushedPing = false;
             writer.flush();
         }
+        if (takeover != null) {
+            takeover.readCompleted();
+        }
     }
 
     @Override
@@ -296,35 +295,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     @Override
     public void takeOver(String reason, Duration timeout) {
         writer.execute(() -> {
-            boolean isFirst = takeoverDeadline.isEmpty();
-            long deadline = channel.eventLoop().ticker().nanoTime() + timeout.toNanos();
-            if (isFirst || deadline - takeoverDeadline.getAsLong() < 0) {
-                takeoverDeadline = OptionalLong.of(deadline);
+            if (takeover == null && writer.isOpen()) {
+                takeover = Takeover.begin(channel, framer, writer, () -> closeTakenOver(reason));
             }
-            if (isFirst || state == State.ENDED) {
-                closeWhenRead(reason);
-            }
+            Future<?> deadline = writer.schedule(timeout, () -> {
+                closeTakenOver(reason);
+                dropQueueAfter(Duration.ZERO);
+            });
+            var unused = ended.thenRun(() -> deadline.cancel(false));
         });
     }
 
-    /**
-     * Closes a connection that is taken over, once the bytes that wait in its socket have been read. They may be the
-     * last messages and the DISCONNECT of a client that has reconnected at once.
-     */
-    private void closeWhenRead(String reason) {
-        long left =
-                takeoverDeadline.orElseThrow() - channel.eventLoop().ticker().nanoTime();
-        if (state == State.ACCEPTED && left > 0 && framer.isBehind()) {
-            var unused = writer.schedule(TAKEOVER_CHECK, () -> closeWhenRead(reason));
-            return;
-        }
+    private void closeTakenOver(String reason) {
         if (state != State.ENDED) {
             close(ReasonCode.SESSION_TAKEN_OVER, reason);
             if (disconnect == null) {
                 report("taken_over", reason);
             }
         }
-        dropQueueAfter(Duration.ofNanos(Math.max(0, left)));
     }
 
     @Override

@@ -11,13 +11,13 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class MqttServer implements AutoCloseable {
     private void bind(String host, int port, MqttListener kind, ConnectionPipeline pipeline) {
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor, eventLoops)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory((ChannelFactory<ListeningSocket>) ListeningSocket::new)
                 .handler(sockets)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -50,7 +50,6 @@ final class PacketFramer extends ByteToMessageDecoder {
     private boolean isStopped;
     private boolean awaitsTurn;
     private long bytesInTurn;
-    private boolean hasReadSinceCheck;
 
     PacketFramer(int maxPacketBytes, MqttDecoder decoder) {
         this.maxPacketBytes = maxPacketBytes;
@@ -78,7 +77,7 @@ final class PacketFramer extends ByteToMessageDecoder {
         ChannelHandlerContext ctx = Objects.requireNonNull(context);
         isPaused = pauses;
         ctx.channel().config().setAutoRead(!pauses && !awaitsTurn);
-        if (!pauses && actualReadableBytes() > 0) {
+        if (!pauses && hasUndecodedBytes()) {
             // This is a task of its own, because the caller may be processing a packet from this framer.
             ctx.executor().execute(() -> decodeBuffered(ctx));
         }
@@ -87,7 +86,6 @@ final class PacketFramer extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
         bytesInTurn = 0;
-        hasReadSinceCheck = true;
         super.channelRead(ctx, bytes);
     }
 
@@ -95,14 +93,17 @@ final class PacketFramer extends ByteToMessageDecoder {
         return isPaused;
     }
 
-    /**
-     * Returns whether more bytes probably wait in the socket: reading pauses, or a packet is incomplete and bytes have
-     * arrived since the last call.
-     */
-    boolean isBehind() {
-        boolean isArriving = hasReadSinceCheck && actualReadableBytes() > 0;
-        hasReadSinceCheck = false;
-        return !isStopped && (isPaused || awaitsTurn || isArriving);
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    boolean hasUndecodedBytes() {
+        return actualReadableBytes() > 0;
+    }
+
+    /** Returns whether bytes that have been read already wait for the end of a pause, or for the next turn. */
+    boolean holdsBackBytes() {
+        return (isPaused || awaitsTurn) && hasUndecodedBytes();
     }
 
     /** Counts the size of a decoded packet toward the end of this turn. */

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestKeys;
 import io.hereabouts.bridge.config.Listeners.Store;
+import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.mqtt.RawWebSocket;
@@ -83,6 +84,33 @@ abstract class TransportConformance {
             client.send(LONG_CONVERSATION);
             assertServed(client);
             exchange(client, "C1 {}", "DISCONNECT 81", CLOSED);
+        }
+    }
+
+    /** MQTT-3.1.4-3, MQTT-3.14.4-3. The packets take the edge many reads, so the next CONNECT overtakes them. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldReadTheLastPacketsOfAConnectionThatIsTakenOver(MqttListener kind) throws Exception {
+        String topic = "hasty/" + kind;
+        String connect = "CONNECT { 'MQTT' 05 06 0000 {} '%1$s' {} '%1$s' 'will' }".formatted(topic);
+        byte[] filler = bytes(
+                "PUBLISH { 'nobody' {} \"%s\" } ".formatted("x".repeat(1_000)).repeat(30));
+        try (RawMqtt subscriber = edges.subscribed(topic);
+                Started open = new Started()) {
+            RawMqtt client = open.add(open(kind));
+            exchange(client, connect, "CONNACK 00");
+            for (int i = 0; i < 10; i++) {
+                RawMqtt next = open.add(open(kind));
+                client.send(filler);
+                client.send("PUBLISH-QOS1 { '%s' 0001 {} \"%d\" } DISCONNECT {}".formatted(topic, i));
+                exchange(next, connect, "CONNACK 00");
+                client = next;
+            }
+            client.send("PUBLISH { '%s' {} \"10\" } DISCONNECT {}".formatted(topic));
+
+            for (int i = 0; i <= 10; i++) {
+                expect(subscriber, "PUBLISH " + topic + " " + i);
+            }
         }
     }
 

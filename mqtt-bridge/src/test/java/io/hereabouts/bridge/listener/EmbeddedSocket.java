@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * An {@link EmbeddedChannel} that behaves like a socket on an event loop. It reads only while the pipeline wants bytes,
  * writes only while the client reads, and never runs a task inside another. Its time is frozen.
  */
-final class EmbeddedSocket extends EmbeddedChannel {
+final class EmbeddedSocket extends EmbeddedChannel implements ClientSocket {
 
     private static final int READ_BYTES = 8 << 10;
 
@@ -25,6 +25,7 @@ final class EmbeddedSocket extends EmbeddedChannel {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private boolean isReadRequestedInPause;
     private boolean clientReads = true;
+    private byte[] refill = {};
 
     EmbeddedSocket(ByteBufAllocator allocator) {
         config().setAllocator(allocator);
@@ -32,10 +33,20 @@ final class EmbeddedSocket extends EmbeddedChannel {
     }
 
     void receive(byte[] bytes) {
+        receiveUnnoticed(bytes);
+        runEventLoop();
+    }
+
+    /** Puts bytes into the socket while the event loop is busy, so that its next tasks run before it reads them. */
+    void receiveUnnoticed(byte[] bytes) {
         for (int start = 0; start < bytes.length; start += READ_BYTES) {
             unread.add(Arrays.copyOfRange(bytes, start, Math.min(bytes.length, start + READ_BYTES)));
         }
-        runEventLoop();
+    }
+
+    /** Makes the client send these bytes again whenever the socket is about to be empty. */
+    void refillWith(byte[] bytes) {
+        refill = bytes;
     }
 
     /** Runs tasks and reads bytes until there is nothing more to do. */
@@ -44,6 +55,9 @@ final class EmbeddedSocket extends EmbeddedChannel {
         while (isOpen() && !unread.isEmpty() && (config().isAutoRead() || isReadRequestedInPause)) {
             isReadRequestedInPause = false;
             byte[] bytes = unread.remove();
+            if (unread.isEmpty()) {
+                receiveUnnoticed(refill);
+            }
             pipeline()
                     .fireChannelRead(alloc().buffer(bytes.length).writeBytes(bytes))
                     .fireChannelReadComplete();
@@ -85,7 +99,8 @@ final class EmbeddedSocket extends EmbeddedChannel {
         return !unread.isEmpty();
     }
 
-    int unreadBytes() {
+    @Override
+    public int unreadBytes() {
         return unread.stream().mapToInt(bytes -> bytes.length).sum();
     }
 
