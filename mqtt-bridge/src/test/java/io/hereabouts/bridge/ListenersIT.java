@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.ConnectionFailedException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
+import io.hereabouts.bridge.config.CipherSuites;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
@@ -47,8 +48,12 @@ class ListenersIT {
                 "localhost",
                 Map.of(MqttListener.TLS, 0),
                 "/mqtt",
-                Optional.of(
-                        new Listeners.Tls(server, TestKeys.PASSWORD, Optional.of(clients), ClientCertificate.REQUIRED)),
+                Optional.of(new Listeners.Tls(
+                        server,
+                        TestKeys.PASSWORD,
+                        Optional.of(clients),
+                        ClientCertificate.REQUIRED,
+                        CipherSuites.DEFAULTS)),
                 0,
                 false);
         try (EdgeStack stack = new EdgeStack()) {
@@ -90,7 +95,8 @@ class ListenersIT {
         Store served = oldKeys.make("localhost");
         Store renewed = newKeys.make("localhost");
         Store trustsRenewed = newKeys.trusting("trust", renewed);
-        var tls = new Listeners.Tls(served, TestKeys.PASSWORD, Optional.empty(), ClientCertificate.NONE);
+        var tls = new Listeners.Tls(
+                served, TestKeys.PASSWORD, Optional.empty(), ClientCertificate.NONE, CipherSuites.DEFAULTS);
         var listeners = new Listeners("localhost", Map.of(MqttListener.TLS, 0), "/mqtt", Optional.of(tls), 0, false);
         try (EdgeStack stack = new EdgeStack()) {
             int port = stack.edge("e", config -> config.listen(listeners).set("security.reload", "50ms"))

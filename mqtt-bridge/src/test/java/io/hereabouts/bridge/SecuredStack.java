@@ -7,6 +7,7 @@ import com.hivemq.client.mqtt.MqttWebSocketConfig;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.password4j.BcryptFunction;
 import com.password4j.Password;
+import io.hereabouts.bridge.config.CipherSuites;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
@@ -133,8 +134,8 @@ class SecuredStack extends EdgeStack {
     }
 
     private Listeners listeners(boolean proxyProtocol) {
-        Listeners.Tls tls =
-                new Listeners.Tls(server, TestKeys.PASSWORD, Optional.of(trust), ClientCertificate.OPTIONAL);
+        Listeners.Tls tls = new Listeners.Tls(
+                server, TestKeys.PASSWORD, Optional.of(trust), ClientCertificate.OPTIONAL, CipherSuites.DEFAULTS);
         return new Listeners(
                 "localhost",
                 Map.of(

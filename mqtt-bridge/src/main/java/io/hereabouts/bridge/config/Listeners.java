@@ -41,9 +41,14 @@ public record Listeners(
      * @param keyPassword the password of the private key in the keystore
      * @param truststore the certificates against which client certificates are verified
      * @param client whether clients must present a certificate
+     * @param cipherSuites the standard names of all enabled cipher suites, in the order of preference
      */
     public record Tls(
-            Store keystore, String keyPassword, Optional<Store> truststore, StackSettings.ClientCertificate client) {
+            Store keystore,
+            String keyPassword,
+            Optional<Store> truststore,
+            StackSettings.ClientCertificate client,
+            List<String> cipherSuites) {
 
         /** Returns a description without the passwords, which is safe to log. */
         @Override
@@ -74,7 +79,8 @@ public record Listeners(
     }
 
     /**
-     * Returns the listeners that the {@code mqtt.*} settings describe, and reads the password files for TLS.
+     * Returns the listeners that the {@code mqtt.*} settings describe, and reads the password files for TLS. Call this
+     * method before the process uses TLS, because it also {@linkplain CipherSuites#enable enables cipher suites}.
      *
      * @throws IllegalArgumentException naming every TLS setting that is wrong
      */
@@ -171,13 +177,15 @@ public record Listeners(
         if (settings.userFromCertificate() && !requested) {
             problems.add("mqtt.tls.user-from-certificate is 'true' but mqtt.tls.client-certificate is 'none'");
         }
+        List<String> suites = CipherSuites.enable(settings.extraCipherSuites().orElse(List.of()), problems);
         return keystore.map(store -> new Tls(
                 store,
                 settings.keyPasswordFile()
                         .flatMap(file -> secret("mqtt.tls.key-password-file", file, problems))
                         .orElse(store.password()),
                 requested ? truststore : Optional.empty(),
-                settings.clientCertificate()));
+                settings.clientCertificate(),
+                suites));
     }
 
     private static Optional<Store> store(

@@ -457,7 +457,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             } else if (cause.getCause() instanceof NotSslRecordException) {
                 report("tls", "the client does not use TLS, but this port requires it");
             } else if (cause.getCause() instanceof SSLException failure) {
-                report("tls", "TLS: " + failure.getMessage());
+                report("tls", describe(failure));
             } else {
                 LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             }
@@ -468,6 +468,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             dropQueue();
             refuse("bug", ReasonCode.UNSPECIFIED_ERROR, "internal error");
         }
+    }
+
+    private static String describe(SSLException failure) {
+        // Java has no type or code for this failure.
+        return String.valueOf(failure.getMessage()).contains("no cipher suites in common")
+                ? "TLS: no cipher suites in common; to admit this client, see mqtt.tls.extra-cipher-suites"
+                : "TLS: " + failure.getMessage();
     }
 
     @Override

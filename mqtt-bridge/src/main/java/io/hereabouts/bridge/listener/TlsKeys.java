@@ -47,6 +47,7 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
             keys.init(store, settings.keyPassword().toCharArray());
             SslContextBuilder builder = SslContextBuilder.forServer(keys)
                     .protocols("TLSv1.3", "TLSv1.2")
+                    .ciphers(settings.cipherSuites())
                     .clientAuth(
                             switch (settings.client()) {
                                 case NONE -> ClientAuth.NONE;

@@ -71,6 +71,22 @@ class ListenersTest {
     }
 
     @Test
+    void shouldPreferSuitesWithForwardSecrecyToTheExtraOnesAndRefuseUnusableOnes() throws Exception {
+        Map<String, String> settings = good();
+        assertThat(config(settings).listeners().tls().orElseThrow().cipherSuites())
+                .noneMatch(suite -> suite.startsWith("TLS_RSA_"));
+
+        settings.put("mqtt.tls.extra-cipher-suites", "ECDHE-RSA-AES128-SHA256:ECDHE-RSA-CHACHA20-POLY1305");
+        assertThat(config(settings).listeners().tls().orElseThrow().cipherSuites())
+                .containsSequence(CipherSuites.DEFAULTS)
+                .endsWith("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+
+        settings.put("mqtt.tls.extra-cipher-suites", "HIGH, RC4-SHA");
+        assertThatThrownBy(() -> config(settings))
+                .hasMessageContainingAll("mqtt.tls.extra-cipher-suites has 'HIGH'", "has 'RC4-SHA'");
+    }
+
+    @Test
     void shouldReportAllThatIsWrongTogether() throws Exception {
         Map<String, String> bad = good();
         bad.put("mqtt.tls.keystore", "/nowhere/edge.p12");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.EdgeStack;
 import io.hereabouts.bridge.TestKeys;
+import io.hereabouts.bridge.config.CipherSuites;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
@@ -58,7 +59,8 @@ final class Edges implements AutoCloseable {
         for (MqttListener kind : MqttListener.values()) {
             ports.put(kind, 0);
         }
-        var tls = new Listeners.Tls(edgeKey, TestKeys.PASSWORD, Optional.of(truststore), certificate);
+        var tls = new Listeners.Tls(
+                edgeKey, TestKeys.PASSWORD, Optional.of(truststore), certificate, CipherSuites.DEFAULTS);
         var listeners = new Listeners("localhost", ports, PATH, Optional.of(tls), 0, proxyProtocol);
         return stack.edge(name, config -> config.listen(listeners).set("mqtt.max-packet", MAX_PACKET));
     }

@@ -3,6 +3,7 @@ package io.hereabouts.bridge.listener;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.bridge.TestKeys;
+import io.hereabouts.bridge.config.CipherSuites;
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.bridge.config.Listeners.Store;
 import io.hereabouts.runtime.settings.StackSettings.ClientCertificate;
@@ -27,7 +28,8 @@ class TlsKeysTest {
     }
 
     private static void read(Store keystore, String keyPassword, Optional<Store> truststore) {
-        var settings = new Listeners.Tls(keystore, keyPassword, truststore, ClientCertificate.OPTIONAL);
+        var settings =
+                new Listeners.Tls(keystore, keyPassword, truststore, ClientCertificate.OPTIONAL, CipherSuites.DEFAULTS);
         TlsKeys.watch(settings, Duration.ofHours(1)).close();
     }
 

@@ -9,6 +9,7 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.Command;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Launcher;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code up}, in a process with few file descriptors, against floods of connections and faulty devices. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -53,11 +56,17 @@ class UnwelcomeClientsIT {
                 """
                         .formatted(Passwords.cheapHash("secret")));
         Map<String, Object> settings =
-                new HashMap<>(EdgeKeystore.make(directory).settings());
+                new HashMap<>(EdgeKeystore.makeRsa(directory).settings());
         settings.putAll(Map.of("data", directory.resolve("data"), "security.file", security, "kafka.port", kafka));
         settings.putAll(Map.of("mqtt.listeners", "tcp,tls", "mqtt.port", mqtt, "mqtt.tls.port", tls));
         settings.putAll(Map.of("http.port", http, "console.port", console));
+        settings.put("mqtt.tls.extra-cipher-suites", "AES128-SHA,TLS_RSA_WITH_AES_256_CBC_SHA256");
+        // Java 25 has the first of these entries. Older versions understand only the second.
+        Path disabled = Files.writeString(
+                directory.resolve("java.security"),
+                "jdk.tls.disabledAlgorithms=TLS_RSA_*, TLS_RSA_WITH_AES_128_CBC_SHA");
         up = Launcher.command("up")
+                .options(List.of("-Djava.security.properties=" + disabled))
                 .settings(settings)
                 .quiet()
                 .wrapper(List.of("bash", "-c", "ulimit -n " + FILE_DESCRIPTORS + " && exec \"$@\"", "bash"))
@@ -118,6 +127,29 @@ class UnwelcomeClientsIT {
                 .containsPattern("\"lamp\".*127.0.0.1.*dev/Lamp #2")
                 .containsPattern("\"meter\\\\u000d\\\\u000a\".*127.0.0.1.*client id has a control character")
                 .containsPattern("127.0.0.1.*does not use TLS")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ECDHE-RSA-AES128-GCM-SHA256", "AES128-SHA", "AES256-SHA256"})
+    void shouldAcceptTheDefaultAndTheExtraCipherSuites(String suite) {
+        assertThat(handshake(suite).requireSuccess()).contains("Cipher is " + suite);
+    }
+
+    @Test
+    void shouldRefuseAnotherCipherSuiteAndLogTheSettingWithTheDate() {
+        assertThat(handshake("AES128-GCM-SHA256:AES256-SHA").output()).contains("handshake failure");
+
+        await().untilAsserted(() -> assertThat(up.output())
+                .containsPattern("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}(Z|[+-]\\d\\d:\\d\\d) WARN +audit - denied .*"
+                        + "mqtt.tls.extra-cipher-suites"));
+    }
+
+    /** Uses OpenSSL, because the client of Java 25 does not offer RSA key exchange. */
+    private Command.Result handshake(String suites) {
+        return Command.run(List.of(
+                "sh",
+                "-c",
+                "openssl s_client -tls1_2 -cipher %s -connect 127.0.0.1:%d </dev/null".formatted(suites, tls)));
     }
 
     private static void sendUntilClosed(int port, String packets) throws IOException {

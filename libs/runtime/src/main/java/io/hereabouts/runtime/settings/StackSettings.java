@@ -188,6 +188,9 @@ public interface StackSettings {
         /** If true, the common name in a client's certificate is used as the client's user name. */
         @WithDefault("false")
         boolean userFromCertificate();
+
+        /** The cipher suites that clients may use besides the secure defaults, by their IANA or OpenSSL names. */
+        Optional<List<String>> extraCipherSuites();
     }
 
     /** The policies for requesting a certificate from a client during the TLS handshake. */

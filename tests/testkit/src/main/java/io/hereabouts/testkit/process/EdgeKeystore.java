@@ -28,6 +28,16 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
 
     /** Generates a certificate that is valid only for these hosts, in keytool's syntax: {@code dns:localhost}. */
     public static EdgeKeystore make(Path directory, String hosts) throws IOException, GeneralSecurityException {
+        return make(directory, hosts, "EC");
+    }
+
+    /** Like {@link #make(Path)}, but with an RSA key, which takes longer to generate. */
+    public static EdgeKeystore makeRsa(Path directory) throws IOException, GeneralSecurityException {
+        return make(directory, "dns:localhost,ip:127.0.0.1", "RSA");
+    }
+
+    private static EdgeKeystore make(Path directory, String hosts, String algorithm)
+            throws IOException, GeneralSecurityException {
         EdgeKeystore key = new EdgeKeystore(
                 directory.resolve("edge.p12"),
                 Files.writeString(directory.resolve("password"), PASSWORD),
@@ -43,7 +53,7 @@ public record EdgeKeystore(Path keystore, Path passwordFile, Path certificate, P
                         "-J-Dkeystore.pkcs12.macIterationCount=1",
                         "-genkeypair",
                         "-keyalg",
-                        "EC",
+                        algorithm,
                         "-dname",
                         "CN=localhost",
                         "-ext",
