@@ -182,10 +182,13 @@ public final class Request {
     }
 
     /**
-     * Returns the body, or rejects it with status 413 if it exceeds {@code maxBytes}, even if it was sent in chunks.
+     * Returns the decompressed body, or rejects it with status 413 if it exceeds {@code maxBytes}, even if it was sent
+     * in chunks.
      */
     private static byte[] bytes(Context http, int maxBytes) {
-        byte[] body = (byte[]) http.req().getAttribute(HttpServer.BODY);
+        byte[] sent = (byte[]) http.req().getAttribute(HttpServer.BODY);
+        // The server truncates a body that is too large, so such a body cannot be decompressed.
+        byte[] body = sent.length > maxBytes ? sent : Gzip.decode(http, sent, maxBytes + 1);
         if (body.length > maxBytes) {
             throw new HttpStatusException(413, "body: is larger than " + maxBytes + " bytes");
         }

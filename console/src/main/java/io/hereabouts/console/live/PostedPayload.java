@@ -7,6 +7,7 @@ import io.hereabouts.console.http.Logins;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ final class PostedPayload {
      */
     private static final Pattern FORM = Pattern.compile("[\\w%][\\w%.+\\[\\]-]*+=(?!=?$)[^\\p{Cntrl}\\uFFFD]*+\\R?");
 
+    /** ChirpStack adds {@code event} to the URL of every request, and cannot be told otherwise. */
+    private static final Set<String> PARAMETERS_WITH_BODY = Set.of(Logins.CREDENTIALS_PARAMETER, "event");
+
     private PostedPayload() {}
 
     /**
@@ -29,11 +33,20 @@ final class PostedPayload {
      * or query become a JSON object of strings, in which a repeated field is an array. Credentials are left out.
      *
      * @param query the part of the URL after {@code ?}, percent-encoded
-     * @throws HttpStatusException 400 if a field is not correctly percent-encoded, or 413 if a form is too large
+     * @throws HttpStatusException 400 if a field is not correctly percent-encoded, or if the request has both a body
+     *     and a query parameter that would have no effect; 413 if a form is too large
      */
     static byte[] of(byte[] body, @Nullable String contentType, @Nullable String query) {
         if (body.length == 0) {
             return toJson(query);
+        }
+        for (String name : QueryParameters.split(query).keySet()) {
+            if (!PARAMETERS_WITH_BODY.contains(name)) {
+                throw new HttpStatusException(
+                        400,
+                        name + ": has no effect, because the body is the payload; for options such as retain and"
+                                + " entity, describe the message to POST /api/publish");
+            }
         }
         if (contentType == null || !contentType.regionMatches(true, 0, FORM_TYPE, 0, FORM_TYPE.length())) {
             return body;

@@ -27,7 +27,8 @@ class PostedPayloadTest {
                     %61uth=anna:secret          | ''
                     """)
     void shouldConvertAFormOrAQueryWithoutItsCredentials(String fields, String json) {
-        assertThat(PostedPayload.of(fields.getBytes(UTF_8), FORM, "ignored=1")).isEqualTo(json.getBytes(UTF_8));
+        assertThat(PostedPayload.of(fields.getBytes(UTF_8), FORM, "auth=anna:secret"))
+                .isEqualTo(json.getBytes(UTF_8));
         assertThat(PostedPayload.of((fields + "\n").getBytes(UTF_8), FORM, null))
                 .isEqualTo(json.getBytes(UTF_8));
         assertThat(PostedPayload.of(new byte[0], null, fields)).isEqualTo(json.getBytes(UTF_8));
@@ -50,7 +51,7 @@ class PostedPayloadTest {
     void shouldKeepABodyThatOnlyClaimsToBeAForm(String text) {
         byte[] body = text.getBytes(ISO_8859_1);
 
-        assertThat(PostedPayload.of(body, FORM, "n=1")).isEqualTo(body);
+        assertThat(PostedPayload.of(body, FORM, null)).isEqualTo(body);
     }
 
     @Test
@@ -58,6 +59,15 @@ class PostedPayloadTest {
         assertThat(PostedPayload.of("a=1".getBytes(UTF_8), "text/plain", null))
                 .asString(UTF_8)
                 .isEqualTo("a=1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"open", "n=1"})
+    void shouldRefuseAQueryThatTheBodyWouldHide(String body) {
+        assertThatThrownBy(() -> PostedPayload.of(body.getBytes(UTF_8), FORM, "auth=anna:secret&retain=true"))
+                .hasMessageStartingWith("retain: ")
+                .hasMessageContaining("POST /api/publish")
+                .hasMessageNotContaining("secret");
     }
 
     @Test

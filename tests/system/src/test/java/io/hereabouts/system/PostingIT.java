@@ -1,6 +1,7 @@
 package io.hereabouts.system;
 
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.console.http.Gzip;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.security.HttpAuthenticator;
@@ -24,6 +26,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -171,6 +174,31 @@ class PostingIT {
                         .isEqualTo(URI.create("http://h/" + topic).getPath());
                 assertThat(received.getPayloadAsBytes()).isEqualTo(binary);
             }
+        }
+    }
+
+    @Test
+    void shouldDecompressABodyAndRefuseWhatWouldHaveNoEffect() throws Exception {
+        byte[] open = "open".getBytes(UTF_8);
+        byte[] empty = Gzip.compress(new byte[0]);
+        byte[] endless = new String(empty, ISO_8859_1).repeat(100_000).getBytes(ISO_8859_1);
+        try (MqttTestClient subscriber = subscribe("own/u6")) {
+            assertStatus(400, post("u6", "own/u6?retain=true&entity=door/1", "open"));
+            assertStatus(415, postEncoded("br", open));
+            assertStatus(415, postEncoded("gzip, gzip", Gzip.compress(Gzip.compress(open))));
+            assertStatus(400, postEncoded("gzip", open));
+            assertStatus(400, postEncoded("gzip", Arrays.copyOf(Gzip.compress(open), 15)));
+            assertStatus(413, postEncoded("gzip", Gzip.compress(new byte[50 << 20])));
+            assertThat(postEncoded("gzip", endless).join().statusCode()).isNotEqualTo(500);
+
+            assertStatus(200, postEncoded("GZIP", Gzip.compress(open)));
+            assertStatus(200, postEncoded("gzip", Gzip.compress("n=1".getBytes(UTF_8))));
+            assertStatus(200, postEncoded("identity", open));
+            assertStatus(200, post("u6", "own/u6?event=up", "uplink"));
+
+            await().untilAsserted(() -> assertThat(subscriber.payloads())
+                    .filteredOn(payload -> !payload.isEmpty())
+                    .containsExactly("open", "{\"n\":\"1\"}", "open", "uplink"));
         }
     }
 
@@ -337,6 +365,10 @@ class PostingIT {
 
     private CompletableFuture<HttpResponse<String>> post(String user, String topic, String body) {
         return send(request(topic, body.getBytes(UTF_8)).header("Authorization", basic(user)));
+    }
+
+    private CompletableFuture<HttpResponse<String>> postEncoded(String encoding, byte[] body) {
+        return send(request("own/u6", body).header("Authorization", basic("u6")).header("Content-Encoding", encoding));
     }
 
     /** Returns a request with the content type that curl sends by default. */

@@ -162,6 +162,9 @@ final class OpsHandler extends Handler.Abstract {
                     "requests from web pages are refused: send no Origin header, and a Host header"
                             + " that names this server\n");
         }
+        if (request.getAttribute(HttpServer.BODY) instanceof byte[] body && body.length > 0) {
+            return new Answer(400, TEXT, "body: is not accepted; put the parameters into the URL\n");
+        }
         try {
             Object answer = served.route()
                     .answer(new Route.Request(

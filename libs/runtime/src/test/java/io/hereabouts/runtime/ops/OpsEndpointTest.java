@@ -66,6 +66,19 @@ class OpsEndpointTest {
     }
 
     @Test
+    void shouldRefuseParametersInABodyInsteadOfIgnoringThem() throws Exception {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
+            endpoint.serve("POST", "/prune", List.of("dry-run"), request -> "pruned");
+            HttpRequest request = HttpRequest.newBuilder(get(endpoint, "/prune").uri())
+                    .POST(HttpRequest.BodyPublishers.ofString("dry-run=true"))
+                    .build();
+
+            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
     void shouldNotBeReadyBeforeTheLastComponentIs() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/health/live").statusCode()).isEqualTo(200);
