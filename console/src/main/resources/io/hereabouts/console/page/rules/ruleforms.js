@@ -493,6 +493,13 @@ export const FORMS = {
                 when: (values) => Boolean(values.entity || values['location.lat']),
             },
             { name: 'time', label: 'Time of the measurement', example: '/time', isRare: true },
+            {
+                name: 'message-id',
+                label: 'Id that copies from several gateways share',
+                example: '/id',
+                hint: 'Copies count as one message only if all gateways are connected to the same edge.',
+                isRare: true,
+            },
             { name: 'expires', label: 'Time at which the message ends', example: '/until', isRare: true },
             { name: 'time-format', label: 'Format of these times', isRare: true },
             { name: 'time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
