@@ -457,7 +457,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
             } else if (cause.getCause() instanceof NotSslRecordException) {
                 report("tls", "the client does not use TLS, but this port requires it");
             } else if (cause.getCause() instanceof SSLException failure) {
-                report("tls", describe(failure));
+                reportTls(failure);
             } else {
                 LOG.debug("The connection from {} has failed: {}", address(), cause.toString());
             }
@@ -470,11 +470,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         }
     }
 
-    private static String describe(SSLException failure) {
+    private void reportTls(SSLException failure) {
         // Java has no type or code for this failure.
-        return String.valueOf(failure.getMessage()).contains("no cipher suites in common")
-                ? "TLS: no cipher suites in common; to admit this client, see mqtt.tls.extra-cipher-suites"
-                : "TLS: " + failure.getMessage();
+        if (String.valueOf(failure.getMessage()).contains("no cipher suites in common")) {
+            report("cipher_suite", "no cipher suites in common; to admit the client, set mqtt.tls.extra-cipher-suites");
+        } else {
+            report("tls", "TLS: " + failure.getMessage());
+        }
     }
 
     @Override

@@ -85,7 +85,7 @@ public final class EdgeMetrics {
                 "connection",
                 "expired not_admitted acl_changed slow taken_over takeover too_large no_proxy_header too_costly bug"
                         + " invalid_session invalid_packet no_connect keep_alive busy max_connections origin"
-                        + " packet_memory queue_timeout tls websocket");
+                        + " packet_memory queue_timeout tls cipher_suite websocket");
         refusals(
                 "publish",
                 "second_entity bad_entity not_authorized unknown_entity retained_full kafka_down"
