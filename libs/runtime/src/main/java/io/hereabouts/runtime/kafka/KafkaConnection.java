@@ -109,6 +109,8 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
     public Map<String, Object> consumer(String clientId) {
         Map<String, Object> c = base(clientId);
         c.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, TopicCatalogue.MAX_BATCH_BYTES);
+        // A fetch is on the heap twice, as bytes and as records. Kafka's default of 50 MiB would fill a small heap.
+        c.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, TopicCatalogue.MAX_BATCH_BYTES);
         c.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         c.putAll(only("consumer."));
         // These come last so that the user cannot override them: the delivery guarantees depend on them.
