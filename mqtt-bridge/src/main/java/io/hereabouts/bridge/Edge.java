@@ -133,6 +133,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 loop,
                 metrics,
                 admin,
+                () -> Math.max(member.joinedAt(), sessionTopic.peers().kafkaTime()),
                 writer,
                 generations,
                 interests,

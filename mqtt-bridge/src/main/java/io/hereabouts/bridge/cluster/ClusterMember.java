@@ -41,13 +41,21 @@ public final class ClusterMember {
     private final LeaseWatch watch;
 
     private final boolean isNew;
+    private final long joinedAt;
 
     private volatile boolean hasCreatedTopic;
     private volatile boolean hasListened;
     private volatile boolean isVacant;
 
     private ClusterMember(
-            EdgeLifecycle lifecycle, EdgeConfig config, EdgeLoop loop, Lease lease, LeaseWatch watch, boolean isNew) {
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            Lease lease,
+            LeaseWatch watch,
+            boolean isNew,
+            long joinedAt) {
+        this.joinedAt = joinedAt;
         this.isNew = isNew;
         this.lifecycle = lifecycle;
         this.config = config;
@@ -93,6 +101,7 @@ public final class ClusterMember {
         lifecycle.fencing().onLoopFailure(producer::abandon);
         EdgesLog log = lifecycle.own(new EdgesLog(config.kafka(), config.clientId("lease"), config.topics()));
         String predecessor = LeaseClaim.take(log, config.edge(), lease.record());
+        long joinedAt = log.registry().now();
         LeaseWatch watch = lifecycle.own(LeaseWatch.start(
                 log, config.edge(), run.value(), predecessor, () -> loop.execute(lease::renew), (loss, reason) -> {
                     if (loss == LeaseWatch.Loss.SUPERSEDED) {
@@ -103,7 +112,8 @@ public final class ClusterMember {
                     LOG.error("{}; stopping this edge", reason);
                     lifecycle.fencing().fence(reason);
                 }));
-        ClusterMember member = new ClusterMember(lifecycle, config, loop, lease, watch, predecessor.isEmpty());
+        ClusterMember member =
+                new ClusterMember(lifecycle, config, loop, lease, watch, predecessor.isEmpty(), joinedAt);
         lifecycle.own(() -> member.leave(interestsFlushed));
         lifecycle.afterStart(() -> member.hasListened = true);
         lifecycle.health().watch(watch.health());
@@ -113,6 +123,11 @@ public final class ClusterMember {
         loop.every(config.tuning().retry(), lease::retry);
         member.hasCreatedTopic = KafkaTopics.create(config.kafka(), config.topics(), config.edge());
         return member;
+    }
+
+    /** Returns when the edge acquired its lease, by Kafka's clock and in milliseconds since 1970. */
+    public long joinedAt() {
+        return joinedAt;
     }
 
     /** Reports that no session depends on the stopping edge, which may therefore leave the cluster for good. */

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An index that finds the retained messages whose topic names match a topic filter. The entries are sorted by topic
  * name. A search skips each range of names that cannot match, so it visits as many names as a search in a tree of topic
  * levels would. Unlike such a tree, the index needs no memory for each level. One thread may change and search the
- * index, while other threads use {@link #keys} and {@link #get}.
+ * index, while other threads use {@link #keys}, {@link #get} and {@link #stream}.
  */
 public final class RetainedIndex<V> {
 
@@ -44,6 +45,10 @@ public final class RetainedIndex<V> {
 
     public @Nullable V get(RetainedKey key) {
         return sorted.get(key);
+    }
+
+    public Stream<V> stream() {
+        return sorted.values().stream();
     }
 
     public int size() {

@@ -4,11 +4,14 @@ import io.hereabouts.bridge.retained.RetainedTable.Change;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.UndecodableException;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +23,23 @@ final class RetainedLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedLog.class);
 
+    /** The time after which a rewrite is repeated if its record has not been read back. */
+    static final long RETRY_MILLIS = 10_000;
+
+    /** Writes a version of a key to Kafka again, as {@link RetainedWriter#rewrite} does. */
+    interface Rewriter {
+        void rewrite(RetainedKey key, RetainedVersion version, @Nullable Retained message);
+    }
+
+    /** @param dueAt when the version is to be written, in milliseconds of the monotonic clock */
+    private record Rewrite(RetainedVersion version, long dueAt) {}
+
     private final RetainedTable table;
     private final Consumer<String> ignored;
-    private final Set<RetainedKey> outOfOrder = new LinkedHashSet<>();
+
+    /** The newest version of each key whose last record in Kafka is an older one. */
+    private final Map<RetainedKey, Rewrite> outOfOrder = new LinkedHashMap<>();
+
     private boolean hasWarned;
 
     /**
@@ -35,11 +52,24 @@ final class RetainedLog {
 
     /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
     Optional<Retained> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
+        return apply(record, feed, message -> false);
+    }
+
+    /**
+     * Applies a record while the edge starts. A message that the backlog takes uses no memory in the table, but still
+     * replaces the older message of its key.
+     */
+    void load(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, ExpiredBacklog backlog) {
+        var unused = apply(record, feed, backlog::takes);
+    }
+
+    private Optional<Retained> apply(
+            ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
-            Change change = apply(key, record, feed);
+            Change change = apply(key, record, feed, isSkipped);
             if (change == Change.OLDER) {
-                outOfOrder.add(key);
+                outOfOrder.put(key, new Rewrite(Objects.requireNonNull(table.version(key)), Long.MIN_VALUE));
             } else {
                 outOfOrder.remove(key);
             }
@@ -56,7 +86,8 @@ final class RetainedLog {
         }
     }
 
-    private Change apply(RetainedKey key, ConsumerRecord<byte[], byte[]> record, RetainedFeed feed)
+    private Change apply(
+            RetainedKey key, ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped)
             throws UndecodableException {
         RetainedVersion version = RetainedVersion.of(record);
         boolean isUnknown = version.position().equals(SourcePosition.UNKNOWN);
@@ -73,6 +104,9 @@ final class RetainedLog {
             throw new UndecodableException("the record lacks its position in the Kafka topic of the publications");
         }
         Retained next = Retained.of(key, version, record);
+        if (isSkipped.test(next)) {
+            return table.clear(key, version);
+        }
         if (next.isFromSource() && table.exceedsLimitOfSources(next)) {
             // The key gets no tombstone, because a rewrite would then delete the message in Kafka.
             onFull(key);
@@ -100,15 +134,18 @@ final class RetainedLog {
 
     /**
      * Writes the newest record of a key again if an older record follows it in Kafka. That happens when two edges write
-     * the same key. Without the rewrite, compaction would keep only the older record.
+     * the same key, or when the tombstone of an expired message follows a new message. Without the rewrite, compaction
+     * would keep only the older record. The write can fail, so it is repeated until its record has been applied.
+     *
+     * @param now milliseconds of the monotonic clock
      */
-    void rewrite(RetainedWriter writer) {
-        for (RetainedKey key : outOfOrder) {
-            RetainedVersion version = table.version(key);
-            if (version != null) {
-                writer.rewrite(key, version, table.get(key));
+    void rewrite(Rewriter writer, long now) {
+        outOfOrder.replaceAll((key, rewrite) -> {
+            if (rewrite.dueAt() > now) {
+                return rewrite;
             }
-        }
-        outOfOrder.clear();
+            writer.rewrite(key, rewrite.version(), table.get(key));
+            return new Rewrite(rewrite.version(), now + RETRY_MILLIS);
+        });
     }
 }

@@ -23,6 +23,7 @@ import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,13 +46,18 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     private final LiveVersions versions;
     private final RetainedMoves moves;
 
-    /** Loads the retained messages. Blocks until the Kafka topic {@code retained} has been read to its end. */
+    /**
+     * Loads the retained messages. Blocks until the Kafka topic {@code retained} has been read to its end.
+     *
+     * @param kafkaTime returns a recent time by Kafka's clock, in milliseconds since 1970; must be thread-safe
+     */
     public RetainedPublications(
             EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeLoop loop,
             EdgeMetrics metrics,
             Admin admin,
+            LongSupplier kafkaTime,
             PublicationWriter publications,
             Supplier<Generations> generations,
             Interests interests,
@@ -64,7 +70,11 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         this.admin = admin;
         this.generations = generations;
         this.writer = new RetainedWriter(publications, config.topics().retained(), table, loop.clock());
-        this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations);
+        LongSupplier cutoff = RetainedCleaner.cutoff(loop.clock(), kafkaTime);
+        var backlog = new ExpiredBacklog(cutoff.getAsLong(), ExpiredBacklog.MAX_SCAN_BYTES);
+        this.reader = RetainedReader.load(lifecycle, config, loop, metrics, admin, table, writer, generations, backlog);
+        var cleaner = new RetainedCleaner(config, table, backlog, reader, writer, cutoff);
+        lifecycle.afterStart(() -> lifecycle.own(cleaner.start()));
         var search = RetainedDeliveries.searchThrough(reader::submit);
         this.senders =
                 new RetainedSenders(subscriptions, clients, outboxes, fanOut, loop, loop.clock(), MONOTONIC, search);

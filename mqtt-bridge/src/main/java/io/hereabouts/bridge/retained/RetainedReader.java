@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -57,7 +58,6 @@ final class RetainedReader {
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
     private static final int TRUNCATION_CHECK_MILLIS = 1_000;
-    private static final long SWEEP_MILLIS = 60_000;
     private static final long RECENT_SLICE_BYTES = 16L << 20;
 
     /**
@@ -85,7 +85,6 @@ final class RetainedReader {
     private final RetainedFeed feed;
     private final RetainedLookups lookups;
     private final List<TopicPartition> partitions;
-    private long sweepAt;
     private long candidatesAt;
 
     /**
@@ -121,7 +120,11 @@ final class RetainedReader {
         this.partitions = reader.partitionsOf(config.topics().retained());
     }
 
-    /** Creates a reader, and blocks until it has read the Kafka topic {@code retained} to its end. */
+    /**
+     * Creates a reader, and blocks until it has read the Kafka topic {@code retained} to its end.
+     *
+     * @param backlog takes the messages that have already expired, which are not loaded
+     */
     static RetainedReader load(
             EdgeLifecycle lifecycle,
             EdgeConfig config,
@@ -130,13 +133,21 @@ final class RetainedReader {
             Admin admin,
             RetainedTable table,
             RetainedWriter writer,
-            Supplier<Generations> generations) {
+            Supplier<Generations> generations,
+            ExpiredBacklog backlog) {
         TopicReader reader = lifecycle.own(TopicReader.open(
                 TopicReader.longPolling(config.kafka().committedConsumer(config.clientId("retained")))));
         RetainedReader loaded =
                 new RetainedReader(lifecycle, config, loop, metrics, admin, reader, table, writer, generations);
-        reader.assign(loaded.partitions).readToEnd(record -> loaded.log.apply(record, loaded.feed));
-        table.expire(loop.now());
+        reader.assign(loaded.partitions);
+        // Until compaction, a partition also has the messages that were cleared later. Partitions are read one by one,
+        // because the table could otherwise hold the most that each partition has ever held, all at the same time.
+        try (TopicReader loader = TopicReader.withoutWaiting(config.kafka(), config.clientId("retained-load"))) {
+            for (TopicPartition partition : loaded.partitions) {
+                loader.assign(List.of(partition)).readToEnd(record -> loaded.log.load(record, loaded.feed, backlog));
+                reader.seek(partition, loader.position(partition));
+            }
+        }
         return loaded;
     }
 
@@ -166,6 +177,13 @@ final class RetainedReader {
         }
     }
 
+    /** Returns a future that completes when the table has all records that Kafka has now. Thread-safe. */
+    CompletableFuture<?> whenCaughtUp() {
+        var lookup = new RetainedLookup(List.of(), /* resumes= */ true, new CompletableFuture<>());
+        submit(lookup);
+        return lookup.result();
+    }
+
     /**
      * Sets the neighborhoods whose members the reader follows. When an entity enters one of them, the entity's retained
      * messages are sent to the subscriptions of that neighborhood. Thread-safe.
@@ -190,10 +208,6 @@ final class RetainedReader {
         lookups.advance(routed);
         long now = MONOTONIC.millis();
         feed.tick(now);
-        if (now >= sweepAt) {
-            sweepAt = now + SWEEP_MILLIS;
-            table.expire(loop.now());
-        }
         if (feed.isWaiting() && now >= candidatesAt) {
             candidatesAt = now + WAITING.toMillis() / 2;
             watermark.refresh(generations.get());
@@ -206,7 +220,7 @@ final class RetainedReader {
                     feed.dueForMoves(routed), loop, due -> due.forEach(each -> versions.sendIfMissed(each.retained())));
         }
         nextRecords().forEach(record -> apply(record, deliveries, versions));
-        log.rewrite(writer);
+        log.rewrite(writer::rewrite, MONOTONIC.millis());
     }
 
     /**

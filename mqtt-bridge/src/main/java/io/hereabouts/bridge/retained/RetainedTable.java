@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.runtime.CacheBounds;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.kafka.Keys;
@@ -40,7 +41,7 @@ final class RetainedTable {
      * The memory limit for the versions of cleared and expired keys. The table keeps these versions so that an older
      * record that arrives late cannot restore a value.
      */
-    private static final long MAX_TOMBSTONE_BYTES = 16L << 20;
+    private static final long MAX_TOMBSTONE_BYTES = CacheBounds.effective(16L << 20);
 
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
@@ -60,9 +61,13 @@ final class RetainedTable {
     public Change put(Retained next) {
         RetainedKey key = next.key();
         Change change = compare(key, next.version());
+        if (change == Change.SAME && !all.containsKey(key)) {
+            // The message was written again while another edge was deleting it.
+            return Change.OLDER;
+        }
         // A record that an edge has written to "retained" again replaces the original, although the version is the
         // same. The table must refer to the new offset, because compaction will remove the original.
-        if (change == Change.APPLIED || (change == Change.SAME && all.containsKey(key))) {
+        if (change != Change.OLDER) {
             removeTombstone(key);
             // The value is replaced in one step. If the key were briefly absent, a concurrent call of growth() would
             // charge a publisher for a new key.
@@ -79,9 +84,10 @@ final class RetainedTable {
         return change;
     }
 
+    /** Removes the key's message, unless that message is newer than the given version. */
     public Change clear(RetainedKey key, RetainedVersion version) {
         Change change = compare(key, version);
-        if (change == Change.APPLIED) {
+        if (change != Change.OLDER) {
             remove(key);
             addTombstone(key, version);
         }
@@ -97,16 +103,6 @@ final class RetainedTable {
         removeTombstone(key);
     }
 
-    /** Removes the messages that have expired at this time, in milliseconds since 1970. */
-    public void expire(long now) {
-        for (Retained each : List.copyOf(all.values())) {
-            if (each.expiresAt() <= now) {
-                remove(each.key());
-                addTombstone(each.key(), each.version());
-            }
-        }
-    }
-
     /**
      * Returns the version of the key's message, or of the record that cleared the key; null if there is neither.
      * Thread-safe.
@@ -116,6 +112,7 @@ final class RetainedTable {
         return retained == null ? tombstones.get(key) : retained.version();
     }
 
+    /** Returns the messages, including those that have expired and are not deleted yet. Thread-safe. */
     Stream<Retained> stream() {
         return all.values().stream();
     }

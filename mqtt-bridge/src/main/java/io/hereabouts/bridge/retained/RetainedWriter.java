@@ -132,12 +132,16 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
                 : record(key, at.headers(), null, last.framed(), last.user());
         producer.send(record, (offset, failure) -> {
             if (failure != null) {
-                LOG.warn(
-                        "Failed to reconcile {}; it holds a stale publication until an edge starts: {}",
-                        topic,
-                        failure.toString());
+                LOG.warn("Failed to reconcile Kafka topic {}; retrying: {}", topic, failure.toString());
             }
         });
+    }
+
+    /** Writes a tombstone for one version of a key. All edges ignore the tombstone if the key has a newer version. */
+    CompletableFuture<Void> delete(RetainedKey key, RetainedVersion version) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        send(producer, record(key, version.headers(), null, null, null), done);
+        return done;
     }
 
     private ProducerRecord<byte[], byte[]> record(

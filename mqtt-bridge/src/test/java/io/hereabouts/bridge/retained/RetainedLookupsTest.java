@@ -9,6 +9,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Instant;
@@ -185,7 +186,7 @@ class RetainedLookupsTest {
         advance();
         assertThat(source.followed).containsExactly(SOUTH);
 
-        table.expire(Long.MAX_VALUE - 1);
+        table.forget(new RetainedKey("a", "car"));
         advance();
         assertThat(source.followed).isEmpty();
     }
@@ -216,7 +217,7 @@ class RetainedLookupsTest {
         RetainedLookup resuming = submit(in(SOUTH, "a"), true);
         advance();
 
-        table.expire(Long.MAX_VALUE - 1);
+        table.forget(new RetainedKey("a", "car"));
         read(filters);
         now += GRACE;
         advance();
@@ -316,7 +317,7 @@ class RetainedLookupsTest {
     }
 
     private void retain(String entity) {
-        Retained message = kept("a", entity, retained.end(), /* expirySeconds= */ 3_600L);
+        Retained message = kept("a", entity, retained.end());
         retained.unread.add(() -> {
             table.put(message);
             feed.changed(message);

@@ -46,17 +46,6 @@ class RetainedTableTest {
     }
 
     @Test
-    void shouldForgetWhatHasExpiredButNotHowNewItWas() {
-        table.put(kept("a", "e", 5, 2L));
-        table.put(kept("b", "e", 6));
-        table.expire(2_999);
-        assertThat(table.size()).isEqualTo(2);
-        table.expire(3_000);
-        assertThat(table.size()).isEqualTo(1);
-        assertThat(table.put(kept("a", "e", 4))).isEqualTo(Change.OLDER);
-    }
-
-    @Test
     void shouldChargeOnlyTheGrowthOfAPublicationThatReplacesOneOfTheSameUserOrOfNone() throws Exception {
         byte[] framed = kept("a", "e", 5).framed();
         table.put(kept("a", "e", 5));

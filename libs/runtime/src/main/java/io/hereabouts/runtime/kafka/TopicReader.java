@@ -137,7 +137,12 @@ public final class TopicReader implements AutoCloseable {
 
     /** Opens a reader of committed records for {@link #readToEnd}. Kafka does not hold its fetches for new records. */
     public static TopicReader withoutWaiting(KafkaConnection kafka) {
-        Map<String, Object> settings = kafka.committedConsumer("hereabouts-reader");
+        return withoutWaiting(kafka, "hereabouts-reader");
+    }
+
+    /** Opens a reader like {@link #withoutWaiting(KafkaConnection)}, with a client id of its own. */
+    public static TopicReader withoutWaiting(KafkaConnection kafka, String clientId) {
+        Map<String, Object> settings = kafka.committedConsumer(clientId);
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ONE_OFF_FETCH_WAIT_MILLIS);
         return open(settings);
     }

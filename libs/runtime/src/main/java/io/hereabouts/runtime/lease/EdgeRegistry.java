@@ -158,6 +158,11 @@ public final class EdgeRegistry {
         return end;
     }
 
+    /** Returns the log append time of the last record that was applied, in epoch milliseconds. */
+    public long now() {
+        return now;
+    }
+
     /** Returns the key under which trackers write an {@link UptimeCheckpoint}. */
     public static byte[] uptimeKey() {
         return UPTIME_KEY.getBytes(StandardCharsets.UTF_8);
