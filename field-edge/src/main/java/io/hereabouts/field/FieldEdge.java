@@ -222,6 +222,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
             space.check();
             gateways.tick(replicates);
         });
+        thread.every(EdgeLoop.SWEEP, retained::releaseExpired);
         thread.every(Peers.ROUND, () -> lastStatus = status(group));
     }
 

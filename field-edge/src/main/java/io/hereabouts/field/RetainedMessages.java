@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 final class RetainedMessages implements RetainedSource {
     private static final int SEND_IF_NEW = 1;
 
+    /** The limit for one call of {@link #releaseExpired}, during which publications wait for the journal thread. */
+    private static final int MAX_RELEASED = 5_000;
+
     /**
      * A retained message in encoded form, because the journal charges only that form to {@code edge.retained-bytes}.
      */
@@ -83,6 +86,7 @@ final class RetainedMessages implements RetainedSource {
 
     private final UserPropertyNames names;
     private final EdgeLoop loop;
+    private final FieldJournal journal;
     private final JournalLog log;
     private final LocalRouter router;
     private final SubscriptionTable subscriptions;
@@ -105,6 +109,7 @@ final class RetainedMessages implements RetainedSource {
             LocalRouter router,
             Subscribers subscribers) {
         this.names = config.names();
+        this.journal = journal;
         this.log = log;
         this.loop = lifecycle.loop();
         this.router = router;
@@ -131,6 +136,30 @@ final class RetainedMessages implements RetainedSource {
         byPlace.put(retained);
     }
 
+    private void remove(RetainedKey key) {
+        byKey.remove(key);
+        byPlace.remove(key);
+    }
+
+    /** Removes expired messages from the journal, and then from the index. Must be called on the journal thread. */
+    void releaseExpired() {
+        long now = loop.now();
+        byKey.stream()
+                .filter(each -> each.ref.expiresAt() <= now)
+                .limit(MAX_RELEASED)
+                .forEach(expired -> {
+                    if (journal.releaseRetained(expired.row)) {
+                        loop.execute(() -> removeUnlessReplaced(expired));
+                    }
+                });
+    }
+
+    private void removeUnlessReplaced(Retained retained) {
+        if (retained.equals(byKey.get(retained.key()))) {
+            remove(retained.key());
+        }
+    }
+
     /** Returns a sorted view of the keys. Thread-safe. */
     NavigableSet<RetainedKey> keys() {
         return byKey.keys();
@@ -155,8 +184,7 @@ final class RetainedMessages implements RetainedSource {
      */
     void put(ParsedRow parsed, Routed routed) {
         if (!parsed.publication().getPayload().hasRemaining()) {
-            byKey.remove(keyOf(parsed));
-            byPlace.remove(keyOf(parsed));
+            remove(keyOf(parsed));
             return;
         }
         var retained = new Retained(parsed, routed);

@@ -226,6 +226,22 @@ public final class FieldJournal implements Journal {
         }
     }
 
+    /**
+     * Stops retaining an expired message, unless a newer message has replaced it. The message is still uploaded. Peers
+     * are not told, because the message expires in their journals too.
+     *
+     * @return false if the write failed
+     */
+    public boolean releaseRetained(JournalStore.Row row) {
+        if (store.isPinned(row)) {
+            if (!store.unpin(row)) {
+                return false;
+            }
+            account(row.pin(), null);
+        }
+        return true;
+    }
+
     private static Publication check(RelayedPublication relayed) throws UndecodableException {
         Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
         return Message.of(relayed.getKey(), publication, 0).publication();

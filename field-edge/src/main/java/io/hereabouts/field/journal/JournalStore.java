@@ -258,6 +258,22 @@ public final class JournalStore implements AutoCloseable {
         });
     }
 
+    /**
+     * Clears the pin of a row that is its current value, without appending an entry. The row can then be trimmed, or is
+     * deleted at once if trimming has already passed it. Returns false if the write failed.
+     */
+    boolean unpin(Row row) {
+        int run = row.entry().run();
+        boolean deletes = row.entry().counter() <= deletedUpTo(run);
+        long freed = deletes ? size(Codec.encode(row)) : 0;
+        return write(run, run(run), new Totals(totals.end, totals.bytes - freed), batch -> {
+            batch.delete(key(PINS, row.pin()));
+            if (deletes) {
+                delete(row, batch);
+            }
+        });
+    }
+
     /** Raises the highest counter of a run without storing an entry. Returns false if the write failed. */
     boolean skip(int run, long counter) {
         Run before = run(run);
@@ -416,7 +432,8 @@ public final class JournalStore implements AutoCloseable {
         });
     }
 
-    private boolean isPinned(Row row) {
+    /** Returns whether the row is the current value of its pin. */
+    boolean isPinned(Row row) {
         byte[] found = row.pin().isEmpty() ? null : get(key(PINS, row.pin()));
         return found != null && ByteBuffer.wrap(found).getLong() == row.offset();
     }

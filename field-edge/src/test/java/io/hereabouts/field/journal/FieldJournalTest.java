@@ -167,6 +167,28 @@ class FieldJournalTest {
     }
 
     @Test
+    void shouldReleaseARetainedMessageButStillUploadItAndKeepItsSuccessor() {
+        retain("bus/7", "replaced");
+        retain("bus/7", "newer");
+        retain("bus/8", "expired");
+        List<JournalStore.Row> rows = store.read(0, JOURNAL_BYTES);
+
+        journal.releaseRetained(rows.get(0));
+        journal.releaseRetained(rows.get(2));
+        assertThat(retained()).containsExactly("newer");
+        assertThat(store.read(0, JOURNAL_BYTES)).as("the backlog").hasSize(3);
+
+        journal.uploaded(journal.run(), 3);
+        store.trim(store.end());
+        assertThat(payloads(store.read(0, JOURNAL_BYTES))).containsExactly("newer");
+
+        journal.releaseRetained(rows.get(1));
+        assertThat(store.read(0, JOURNAL_BYTES)).isEmpty();
+        assertThat(store.bytes()).isZero();
+        assertThat(journal.retainedMemory.used()).isZero();
+    }
+
+    @Test
     void shouldTrimNeitherTheBacklogNorARetainedMessage() {
         retain("bus/7", "kept");
         for (int i = 0; i < 12; i++) {

@@ -69,6 +69,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +128,24 @@ class FieldEdgeIT {
         assertThat(retainedOn(bus.port(), topic)).isEmpty();
         await().until(() -> office.payloads().contains("local"));
         await().untilAsserted(() -> assertThat(retainedOn(west, topic)).isEmpty());
+    }
+
+    @Test
+    void shouldFreeTheMemoryOfAnExpiredRetainedMessage() throws Exception {
+        FieldEdge bus = stack.launch("expiry", stack.uplink(), "edge.retained-bytes=1048576");
+        MqttTestClient sensor = stack.client(bus.port(), "sensor");
+        Function<String, Integer> retain =
+                topic -> sensor.publishAsync(MqttPackets.message(stack.name(topic), QOS_1, "x".repeat(300_000))
+                                .extend()
+                                .retain(true)
+                                .messageExpiryInterval(3)
+                                .build())
+                        .join()
+                        .code();
+
+        assertThat(retain.apply("first")).isZero();
+        assertThat(retain.apply("second")).as("Quota exceeded").isEqualTo(0x97);
+        await().pollInterval(Duration.ofMillis(500)).until(() -> retain.apply("second") == 0);
     }
 
     private static List<String> retainedOn(int port, String topic) {
