@@ -24,6 +24,7 @@ import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.writing.WorldTarget;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
@@ -181,6 +182,12 @@ final class ChaosStack implements AutoCloseable {
         return new Http(port);
     }
 
+    /** Adds a source that polls an HTTP feed every two seconds. */
+    void startSource(String url, String mapping) throws MeasurementException, InterruptedException, IOException {
+        Path file = Files.writeString(directory.resolve("mapping.yaml"), mapping);
+        part(ScheduledFault.Kind.SOURCE, 0, settings, url, "--mapping=" + file, "--every=2s");
+    }
+
     private void fill(SeededCity city) throws WorldUnavailableException, InterruptedException, ExecutionException {
         Wiring wiring = wiring();
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
@@ -194,12 +201,12 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    private void part(ScheduledFault.Kind kind, int index, Map<String, String> settings)
+    private void part(ScheduledFault.Kind kind, int index, Map<String, String> settings, String... arguments)
             throws MeasurementException, InterruptedException {
         Part part = new Part(kind, index);
         Map<String, String> own = new HashMap<>(settings);
         own.put("data", data(part.toString()).toString());
-        processes.put(part, Processes.command(kind.toString(), own, jvmOptions, environment));
+        processes.put(part, Processes.command(kind.toString(), List.of(arguments), own, jvmOptions, environment));
         started.push(() -> process(part).kill());
     }
 
@@ -276,6 +283,21 @@ final class ChaosStack implements AutoCloseable {
     /** Restarts a resolver, router or edge whose process has ended, and returns when the new process is ready. */
     void restart(Part part) throws MeasurementException, InterruptedException {
         processes.put(part, Processes.restart(process(part)));
+    }
+
+    /** Stops all processes, including Kafka, and starts them again with the same data and the same heaps. */
+    void restartAll() throws MeasurementException, InterruptedException {
+        parts().forEach(part -> process(part).stop());
+        kafka.brokers().forEach(ChildProcess::stop);
+        startAgain();
+    }
+
+    /** Starts Kafka and all processes of Hereabouts, which must have ended, and returns when they are ready. */
+    void startAgain() throws MeasurementException, InterruptedException {
+        kafka.startAll();
+        for (Part part : parts()) {
+            restart(part);
+        }
     }
 
     /** Returns the edge processes that are alive. */

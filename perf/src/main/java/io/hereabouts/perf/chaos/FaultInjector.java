@@ -122,10 +122,7 @@ final class FaultInjector {
             stack.process(part).awaitExit(ChaosTest.TIMEOUT);
         }
         stack.kafka().brokers().forEach(ChildProcess::kill);
-        stack.kafka().startAll();
-        for (ScheduledFault.Part part : stack.parts()) {
-            stack.restart(part);
-        }
+        stack.startAgain();
         for (int edge = 0; edge < ChaosStack.EDGES; edge++) {
             roaming.interrupted(roaming.clientsOf(edge), stepped, System.nanoTime());
         }

@@ -92,7 +92,7 @@ final class FaultSchedule {
         return switch (kind) {
             case EDGE -> new Part(kind, random.nextInt(edges));
             case ROUTER -> new Part(kind, random.nextInt(routers));
-            case RESOLVER, KAFKA, TRACKER, CONSOLE -> new Part(kind, 0);
+            case RESOLVER, KAFKA, TRACKER, CONSOLE, SOURCE -> new Part(kind, 0);
         };
     }
 }

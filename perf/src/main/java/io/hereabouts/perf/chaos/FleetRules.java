@@ -72,14 +72,14 @@ final class FleetRules implements AutoCloseable {
     private final Set<Fact> delivered = ConcurrentHashMap.newKeySet();
     private int versions;
 
-    /** Adds a tracker and a console to the stack. */
-    FleetRules(ChaosStack stack, SeededCity city) throws MeasurementException, InterruptedException {
+    /** @param console the result of {@link ChaosStack#startTrackerAndConsole} */
+    FleetRules(ChaosStack stack, Http console, SeededCity city) throws MeasurementException, InterruptedException {
         this.stack = stack;
         this.city = city;
         this.oracle = new EventOracle(
                 new Polygons(FleetCheck.zone(city)), new Detection(Set.of(Event.ENTER, Event.EXIT), 0, 20));
         this.alarmLatitude = FleetCheck.zone(city).getEnvelopeInternal().getMaxY();
-        this.console = stack.startTrackerAndConsole();
+        this.console = console;
         this.subscriber = BenchmarkUser.connect(stack.addresses().get(0), "dispatcher", this::receive);
     }
 

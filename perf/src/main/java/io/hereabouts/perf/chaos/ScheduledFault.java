@@ -28,7 +28,8 @@ record ScheduledFault(int number, int at, Fault fault, Part part, int seconds, i
         RESOLVER,
         KAFKA,
         TRACKER,
-        CONSOLE;
+        CONSOLE,
+        SOURCE;
 
         @Override
         public String toString() {

@@ -8,6 +8,7 @@ import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.PublishLoop;
+import io.hereabouts.testkit.process.Http;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The soak run, which looks for leaks. It runs the load of the chaos test, a {@link Churn} and {@link FleetRules}
- * against processes that are never restarted.
+ * The soak run, which looks for leaks. It runs the load of the chaos test, a {@link Churn}, a {@link RetainedChurn} and
+ * {@link FleetRules} against processes that are restarted only at the end.
  *
  * <p>Every 30 s, the run changes the rules, checks the delivery accounting and samples each {@link Resource}. QoS 0 is
  * left out of the accounting, because the edges' drop counters also include the clients of the churn.
@@ -103,18 +104,44 @@ final class Soak {
             throws MeasurementException, InterruptedException {
         SeededCity city = SeededCity.generate(seed, ChaosTest.CITY_SIZE);
         var layout = new ChaosStack.Layout(brokers, false, false, BROKER_SETTINGS, SETTINGS, JVM_OPTIONS);
-        try (ChaosStack stack = ChaosStack.start(city, layout, progress);
-                RoamingClients roaming = new RoamingClients(stack.addresses(), seed);
-                ChaosLoad load = ChaosLoad.open(city, seed, roaming);
-                FleetRules rules = new FleetRules(stack, city);
-                FleetCheck fleet = new FleetCheck(city, seed, rules::expect);
-                Churn churn = new Churn(stack, city, seed)) {
-            rules.start();
-            shortenRetention(stack.kafka().admin());
-            fleet.start(city, roaming, FIXES_PER_SECOND);
-            churn.start();
-            new Soak(stack, roaming, load, rate, churn, progress).run(duration, fleet, rules, result);
+        try (ChaosStack stack = ChaosStack.start(city, layout, progress)) {
+            Http console = stack.startTrackerAndConsole();
+            try (RetainedChurn retained = new RetainedChurn(stack, console)) {
+                try (RoamingClients roaming = new RoamingClients(stack.addresses(), seed);
+                        ChaosLoad load = ChaosLoad.open(city, seed, roaming);
+                        FleetRules rules = new FleetRules(stack, console, city);
+                        FleetCheck fleet = new FleetCheck(city, seed, rules::expect);
+                        Churn churn = new Churn(stack, city, seed)) {
+                    rules.start();
+                    shortenRetention(stack.kafka().admin());
+                    retained.start();
+                    fleet.start(city, roaming, FIXES_PER_SECOND);
+                    churn.start();
+                    new Soak(stack, roaming, load, rate, churn, progress).run(duration, fleet, rules, result);
+                }
+                restart(stack, retained, progress, result);
+            }
         }
+    }
+
+    /** Checks that all processes start again on the same heaps, and then have exactly the messages that are live. */
+    private static void restart(ChaosStack stack, RetainedChurn retained, Progress progress, Result.Builder result)
+            throws InterruptedException {
+        int restarts = 0;
+        try {
+            retained.finish(result);
+            retained.verify("before the restart", result);
+            progress.line("restarting all processes");
+            long begin = System.nanoTime();
+            stack.restartAll();
+            result.figure(Measurement.single("restart", "s", (System.nanoTime() - begin) / 1e9));
+            retained.replaceHalfOfTheFeed();
+            retained.verify("after the restart", result);
+            restarts++;
+        } catch (MeasurementException e) {
+            result.note("VIOLATION: " + e.getMessage());
+        }
+        result.invariant("restarts on the same heap", 1, restarts);
     }
 
     private static void shortenRetention(Admin admin) throws MeasurementException, InterruptedException {

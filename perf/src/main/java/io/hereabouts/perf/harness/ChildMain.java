@@ -119,7 +119,10 @@ public final class ChildMain {
                     endpoints.put(name, port.group(1));
                 }
             });
-            ParentProcess.reportReady(endpoints);
+            // A source reports its first poll before it is ready.
+            if (!endpoints.isEmpty()) {
+                ParentProcess.reportReady(endpoints);
+            }
         }
     }
 }

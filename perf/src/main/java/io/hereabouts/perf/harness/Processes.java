@@ -81,10 +81,17 @@ public final class Processes {
 
     /** Runs a command such as {@code hereabouts router} with a small heap. */
     public static ChildProcess command(
-            String name, Map<String, String> settings, List<String> jvmOptions, Map<String, String> environment)
+            String name,
+            List<String> arguments,
+            Map<String, String> settings,
+            List<String> jvmOptions,
+            Map<String, String> environment)
             throws MeasurementException, InterruptedException {
-        return startIsolated(
-                small(name).options(jvmOptions).environment(environment).arguments(setOptions(settings)));
+        return startIsolated(small(name)
+                .options(jvmOptions)
+                .environment(environment)
+                .arguments(arguments.toArray())
+                .arguments(setOptions(settings)));
     }
 
     /**
