@@ -20,7 +20,7 @@ import java.util.zip.GZIPOutputStream;
 /**
  * The list of Kafka's files that a clean stop leaves for the next start. It has the size of each segment, whose batches
  * have checksums of their own, and a checksum of each index and checkpoint. Kafka trusts these files after a clean
- * stop. After a crash the list is empty, and Kafka itself rebuilds the indexes that it had not flushed. Immutable.
+ * stop. After a crash the list is empty, and Kafka itself rebuilds the indexes that it had not flushed. Not thread-safe.
  */
 final class Checksums {
 
@@ -61,9 +61,23 @@ final class Checksums {
                 }
             }
         }
+        new Checksums(directory, files).store();
+    }
+
+    private void store() throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(directory.resolve(FILE)))) {
             files.store(out, null);
         }
+    }
+
+    /** Removes a repaired segment from the stored list, so that it does not count as shrunk if the repair fails later. */
+    void forget(Path segment) throws IOException {
+        files.remove(directory.relativize(segment).toString());
+        store();
+    }
+
+    boolean isEmpty() {
+        return files.isEmpty();
     }
 
     /** Returns the list, which is empty if its file is missing or damaged, or if Kafka has run since it was written. */

@@ -3,12 +3,12 @@ package io.hereabouts.cli.damage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.hereabouts.runtime.truncation.Truncation;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicPartition;
@@ -38,15 +39,19 @@ public final class KafkaDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaDirectory.class);
 
-    /** How much of each partition of {@code publications} a start verifies, so that it stays quick with a full day. */
-    private static final long NEWEST_PUBLICATION_BYTES = 128 << 20;
+    /** How much a start verifies of each partition that can hold a whole day of messages. */
+    private static final long NEWEST_BYTES = 128 << 20;
+
+    /** A line of {@code leader-epoch-checkpoint}: a leader epoch, and its first offset. */
+    private static final Pattern EPOCH_ENTRY = Pattern.compile("(?m)^(\\d{1,10}) \\d+$");
 
     private static final int MAX_LISTED = 10;
-    private static final String BACKUP = "a backup (see 'Backup' in the operations guide)";
+    private static final String BACKUP = "a backup of the whole data directory (see 'Backup' in the operations guide)";
 
     private final Path directory;
     private final Checksums checksums;
     private final boolean wasStoppedCleanly;
+    private final List<TopicImage> topics = new ArrayList<>();
 
     /** The files that are missing or damaged, and that can be rebuilt. */
     private final SortedSet<Path> damagedFiles = new TreeSet<>();
@@ -54,7 +59,8 @@ public final class KafkaDirectory {
     /** The content of those of the {@link #damagedFiles} that Kafka does not rebuild by itself. */
     private final Map<Path, String> replacements = new TreeMap<>();
 
-    private final Map<Segment, List<Gap>> gaps = new LinkedHashMap<>();
+    private final Map<SegmentFile, List<Gap>> gaps = new LinkedHashMap<>();
+    private final Map<SegmentFile, List<Gap>> redundantGaps = new LinkedHashMap<>();
     private final List<Truncation> lostOffsets = new ArrayList<>();
 
     private KafkaDirectory(Path directory) {
@@ -66,19 +72,21 @@ public final class KafkaDirectory {
     /**
      * Inspects the directory, which may be missing, and rebuilds or deletes the damaged files that hold no records.
      *
-     * @param publications the name of the Kafka topic {@code publications}. Only its newest records are verified, in
-     *     each generation.
+     * @param topics names the Kafka topics of which only the newest records are verified, because nobody reads the
+     *     older ones again: {@code publications} in each generation, {@code events} and {@code dead-letters}
      * @throws IOException if records are damaged or missing. Nothing has been changed then, and the message lists the
      *     damage and names the remedy.
      */
-    public static void prepareForStart(Path directory, String publications) throws IOException {
+    public static void prepareForStart(Path directory, TopicCatalogue topics) throws IOException {
         KafkaDirectory inspected = new KafkaDirectory(directory);
-        inspected.inspect(topic -> topic.startsWith(publications));
+        inspected.inspect(topic -> topic.startsWith(topics.publications())
+                || topic.equals(topics.events())
+                || topic.equals(topics.deadLetters()));
         List<String> losses = inspected.losses();
         if (!losses.isEmpty()) {
             throw new IOException("its data is damaged, and nothing has been changed. Restore " + BACKUP
                     + ", or give up these records with 'hereabouts repair --set data="
-                    + inspected.directory.getParent() + "':"
+                    + inspected.directory.getParent() + "' and the other settings of 'up':"
                     + losses.stream()
                             .limit(MAX_LISTED)
                             .map(loss -> "\n  - " + loss)
@@ -122,6 +130,10 @@ public final class KafkaDirectory {
         return lines;
     }
 
+    public boolean hasTopic(String name) {
+        return topics.stream().anyMatch(topic -> topic.name().equals(name));
+    }
+
     /** Returns the offsets of the {@link #losses}. */
     public List<Truncation> lostOffsets() {
         return List.copyOf(lostOffsets);
@@ -139,9 +151,17 @@ public final class KafkaDirectory {
             }
             Files.deleteIfExists(file);
         }
+        for (var segment : redundantGaps.entrySet()) {
+            LOG.warn(
+                    "Removing damaged records from {}; a snapshot has them too",
+                    segment.getKey().file());
+            deleteIndexes(segment.getKey().file().getParent());
+            segment.getKey().rewriteWithout(segment.getValue());
+        }
         for (var segment : gaps.entrySet()) {
             deleteIndexes(segment.getKey().file().getParent());
             segment.getKey().rewriteWithout(segment.getValue());
+            checksums.forget(segment.getKey().file());
         }
         for (var file : replacements.entrySet()) {
             Files.writeString(file.getKey(), file.getValue(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
@@ -170,7 +190,7 @@ public final class KafkaDirectory {
     private void inspect(Predicate<String> isLarge) throws IOException {
         SortedSet<Path> files = checksums.filesIn(directory);
         damagedFiles.addAll(checksums.damagedAmong(files));
-        Collection<TopicImage> topics = inspectMetadata(files);
+        inspectMetadata(files);
         Map<TopicPartition, Long> flushed = recoveryPoints();
         for (TopicImage topic : topics) {
             for (var entry : topic.partitions().entrySet()) {
@@ -183,33 +203,59 @@ public final class KafkaDirectory {
                 inspectPartition(log, topic.id(), isLarge.test(topic.name()));
             }
         }
-        inspectIdentity(topics);
+        inspectIdentity();
     }
 
-    private Collection<TopicImage> inspectMetadata(SortedSet<Path> files) throws IOException {
+    private void inspectMetadata(SortedSet<Path> files) throws IOException {
         Path metadata = directory.resolve(MetadataLog.DIRECTORY);
         SortedSet<Path> metadataFiles = checksums.filesIn(metadata);
         boolean hasPartitions = files.stream()
                 .anyMatch(file -> !file.equals(metadata) && file.toString().matches(".*-\\d+"));
-        MetadataLog log = MetadataLog.read(metadataFiles, wasStoppedCleanly)
+        // The controller writes before the broker deletes its marker of a clean stop, so only the checksums tell.
+        MetadataLog log = MetadataLog.read(metadataFiles, /* mayBeTorn= */ checksums.isEmpty())
                 .filter(read -> !hasPartitions || !read.topics().isEmpty())
-                .orElseThrow(() -> new IOException("Kafka's metadata in " + metadata
-                        + " is damaged or missing, and nothing has been changed. Kafka would delete the partitions"
-                        + " that its metadata does not list, so restore " + BACKUP + "."));
+                .orElseThrow(() -> unusableMetadata("is damaged or missing"));
+        topics.addAll(log.topics());
+        // One partition that is ahead can be due to a wrong digit in its checkpoint.
+        if (countPartitionsAheadOfMetadata() > 1) {
+            throw unusableMetadata("is older than the partitions");
+        }
+        redundantGaps.putAll(log.redundantGaps());
         damagedFiles.addAll(log.damagedSnapshots());
         damagedFiles.addAll(checksums.damagedAmong(metadataFiles));
         if (hasPartitions) {
             requireTopicId(metadata, Uuid.METADATA_TOPIC_ID);
         }
-        return log.topics();
+    }
+
+    /** Counts the partitions that have had a higher leader epoch than the metadata knows. */
+    private int countPartitionsAheadOfMetadata() throws IOException {
+        int count = 0;
+        for (TopicImage topic : topics) {
+            for (var partition : topic.partitions().entrySet()) {
+                Path log = directory.resolve(topic.name() + "-" + partition.getKey());
+                boolean isAhead = EPOCH_ENTRY
+                        .matcher(text(log.resolve("leader-epoch-checkpoint")))
+                        .results()
+                        .anyMatch(entry -> Long.parseLong(entry.group(1)) > partition.getValue().leaderEpoch);
+                count += isAhead ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    private IOException unusableMetadata(String problem) {
+        return new IOException("Kafka's metadata in " + directory.resolve(MetadataLog.DIRECTORY) + " " + problem
+                + ", and nothing has been changed. Kafka would delete the partitions that its metadata does not list,"
+                + " so restore " + BACKUP + ".");
     }
 
     private void inspectPartition(PartitionLog log, Uuid topicId, boolean isLarge) throws IOException {
         List<Path> damaged = checksums.damagedAmong(checksums.filesIn(log.directory()));
         damagedFiles.addAll(damaged);
         // To rebuild an index, Kafka reads all segments, and would cut the log at the first damage.
-        long maxBytes = isLarge && damaged.isEmpty() ? NEWEST_PUBLICATION_BYTES : Long.MAX_VALUE;
-        Map<Segment, List<Gap>> found = log.findGaps(checksums, wasStoppedCleanly, maxBytes);
+        long maxBytes = isLarge && damaged.isEmpty() ? NEWEST_BYTES : Long.MAX_VALUE;
+        Map<SegmentFile, List<Gap>> found = log.findGaps(checksums, wasStoppedCleanly, maxBytes);
         gaps.putAll(found);
         found.values().stream()
                 .flatMap(List::stream)
@@ -236,7 +282,7 @@ public final class KafkaDirectory {
     }
 
     /** The cluster id can be replaced, because nothing else stores it. The partitions name the id of the directory. */
-    private void inspectIdentity(Collection<TopicImage> topics) throws IOException {
+    private void inspectIdentity() throws IOException {
         Optional<Uuid> directoryId = topics.stream()
                 .flatMap(topic -> topic.partitions().values().stream())
                 .map(partition -> partition.directories[0])

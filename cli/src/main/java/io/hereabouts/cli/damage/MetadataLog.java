@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
@@ -31,29 +33,39 @@ final class MetadataLog {
 
     private final TopicsDelta topics = new TopicsDelta(TopicsImage.EMPTY);
     private final List<Path> damagedSnapshots = new ArrayList<>();
+    private final Map<SegmentFile, List<Gap>> redundantGaps = new LinkedHashMap<>();
     private long nextOffset;
     private boolean isComplete = true;
 
     private MetadataLog() {}
 
     /**
-     * Reads the log, and returns empty if records are damaged or missing.
+     * Reads the log, and returns empty if records that no snapshot replaces are damaged or missing.
      *
      * @param files the files of {@link #DIRECTORY}
+     * @param mayBeTorn whether a crash may have interrupted the last write
      */
-    static Optional<MetadataLog> read(SortedSet<Path> files, boolean wasStoppedCleanly) throws IOException {
+    static Optional<MetadataLog> read(SortedSet<Path> files, boolean mayBeTorn) throws IOException {
         MetadataLog log = new MetadataLog();
         log.readNewestSnapshot(named(files, "\\d{20}-\\d{10}\\.checkpoint"));
         List<Path> segments = files.stream().filter(Checksums::isSegment).toList();
+        long snapshotOffset = log.nextOffset;
         for (int i = 0; i < segments.size(); i++) {
-            Path file = segments.get(i);
-            Segment.Scan scan = unbounded(file, Segment.offsetInName(file)).scan(log::applyIfNext);
-            boolean mayBeTorn = !wasStoppedCleanly && i == segments.size() - 1;
-            log.isComplete &= scan.gaps().isEmpty() && (mayBeTorn || !scan.hasDamagedTail());
+            SegmentFile segment = unbounded(segments.get(i), SegmentFile.offsetInName(segments.get(i)));
+            SegmentFile.Scan scan = segment.scan(log::applyIfNext);
+            List<Gap> gaps = new ArrayList<>(scan.gaps());
+            boolean isNewest = i == segments.size() - 1;
+            if (scan.hasDamagedTail() && !(isNewest && mayBeTorn)) {
+                gaps.add(scan.tail().until(isNewest ? Long.MAX_VALUE : SegmentFile.offsetInName(segments.get(i + 1))));
+            }
+            log.isComplete &= gaps.stream().allMatch(gap -> gap.toOffset() <= snapshotOffset);
+            if (!gaps.isEmpty()) {
+                log.redundantGaps.put(segment, gaps);
+            }
         }
         // Whenever Kafka closes a segment, it names a snapshot of its producers after the end of the log.
         boolean isLongEnough = named(files, "\\d{20}\\.snapshot").stream()
-                .allMatch(file -> Segment.offsetInName(file) <= log.nextOffset);
+                .allMatch(file -> SegmentFile.offsetInName(file) <= log.nextOffset);
         return log.isComplete && isLongEnough ? Optional.of(log) : Optional.empty();
     }
 
@@ -66,30 +78,35 @@ final class MetadataLog {
         return damagedSnapshots;
     }
 
+    /** Returns the damage in the part of the log that the newest snapshot replaces. */
+    Map<SegmentFile, List<Gap>> redundantGaps() {
+        return redundantGaps;
+    }
+
     /** Tests whether all batches of a snapshot are intact, up to the control batch that is its footer. */
     static boolean isIntactSnapshot(Path file) throws IOException {
         List<Boolean> isControl = new ArrayList<>();
-        Segment.Scan scan = unbounded(file, 0).scan(batch -> isControl.add(batch.isControlBatch()));
+        SegmentFile.Scan scan = unbounded(file, 0).scan(batch -> isControl.add(batch.isControlBatch()));
         boolean hasFooter = isControl.size() > 1 && isControl.get(isControl.size() - 1);
         return scan.gaps().isEmpty() && !scan.hasDamagedTail() && hasFooter;
     }
 
     private void readNewestSnapshot(List<Path> oldestFirst) throws IOException {
         for (int i = oldestFirst.size() - 1; i >= 0; i--) {
-            Segment snapshot = unbounded(oldestFirst.get(i), 0);
+            SegmentFile snapshot = unbounded(oldestFirst.get(i), 0);
             if (isIntactSnapshot(snapshot.file())) {
                 var unused = snapshot.scan(this::apply);
-                nextOffset = Segment.offsetInName(snapshot.file());
+                nextOffset = SegmentFile.offsetInName(snapshot.file());
                 return;
             }
             damagedSnapshots.add(snapshot.file());
         }
     }
 
-    /** The log is never compacted, so an offset that it skips is lost. */
+    /** The log is never compacted, so an offset that it skips, or that has an empty batch, is lost. */
     private void applyIfNext(RecordBatch batch) {
         isComplete &= batch.baseOffset() <= nextOffset;
-        if (isComplete && batch.baseOffset() == nextOffset) {
+        if (isComplete && batch.baseOffset() == nextOffset && batch.iterator().hasNext()) {
             apply(batch);
             nextOffset = batch.nextOffset();
         }
@@ -116,8 +133,8 @@ final class MetadataLog {
         }
     }
 
-    private static Segment unbounded(Path file, long baseOffset) {
-        return new Segment(file, baseOffset, baseOffset + Integer.MAX_VALUE, Integer.MAX_VALUE);
+    private static SegmentFile unbounded(Path file, long baseOffset) {
+        return new SegmentFile(file, baseOffset, baseOffset + Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
     private static List<Path> named(SortedSet<Path> files, String pattern) {

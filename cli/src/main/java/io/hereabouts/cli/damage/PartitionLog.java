@@ -17,30 +17,31 @@ import org.apache.kafka.common.TopicPartition;
 record PartitionLog(TopicPartition partition, Path directory, int leaderEpoch, long flushedOffset) {
 
     /**
-     * Returns the gaps of each segment that has any. After a crash, damage at the very end of the log does not count,
-     * because it is an interrupted write that Kafka removes.
+     * Returns the gaps of each segment that has any. After a crash, damage at the end of a segment that
+     * was not flushed does not count, because it is an interrupted write that Kafka removes.
      *
      * @param maxBytes the batches of older segments are not verified once this many bytes have been read
      */
-    Map<Segment, List<Gap>> findGaps(Checksums checksums, boolean wasStoppedCleanly, long maxBytes) throws IOException {
-        Map<Segment, List<Gap>> found = new LinkedHashMap<>();
-        List<Segment> newestFirst = segments(checksums);
+    Map<SegmentFile, List<Gap>> findGaps(Checksums checksums, boolean wasStoppedCleanly, long maxBytes)
+            throws IOException {
+        Map<SegmentFile, List<Gap>> found = new LinkedHashMap<>();
+        List<SegmentFile> newestFirst = segments(checksums);
         long bytesRead = 0;
-        for (Segment segment : newestFirst) {
+        for (SegmentFile segment : newestFirst) {
             boolean hasShrunk = checksums.hasShrunk(segment.file());
             if (bytesRead >= maxBytes && !hasShrunk) {
                 continue;
             }
             bytesRead += segment.size();
-            Segment.Scan scan = segment.scan(batch -> {});
+            SegmentFile.Scan scan = segment.scan(batch -> {});
             boolean isNewest = segment.equals(newestFirst.get(0));
             long expectedEnd = isNewest ? Math.max(flushedOffset, scan.endOffset()) : segment.offsetLimit();
-            boolean hasLostTail = isNewest
-                    ? scan.endOffset() < flushedOffset || (wasStoppedCleanly && scan.hasDamagedTail())
-                    : scan.hasDamagedTail();
+            boolean mayBeTorn = !wasStoppedCleanly && scan.endOffset() >= flushedOffset;
+            boolean hasLostTail =
+                    (isNewest && scan.endOffset() < flushedOffset) || (scan.hasDamagedTail() && !mayBeTorn);
             List<Gap> gaps = new ArrayList<>(scan.gaps());
             if (hasShrunk || hasLostTail) {
-                gaps.add(new Gap(scan.tail().fromByte(), scan.tail().toByte(), scan.endOffset(), expectedEnd));
+                gaps.add(scan.tail().until(expectedEnd));
             }
             if (!gaps.isEmpty()) {
                 found.put(segment, gaps);
@@ -50,18 +51,19 @@ record PartitionLog(TopicPartition partition, Path directory, int leaderEpoch, l
     }
 
     /** Returns the segments, the newest first. A partition that has no file at all has one segment that is missing. */
-    private List<Segment> segments(Checksums checksums) throws IOException {
+    private List<SegmentFile> segments(Checksums checksums) throws IOException {
         List<Path> files = new ArrayList<>(checksums.filesIn(directory));
         files.removeIf(file -> !Checksums.isSegment(file));
         if (files.isEmpty()) {
             files.add(directory.resolve("%020d.log".formatted(Math.max(0, flushedOffset - Integer.MAX_VALUE))));
         }
-        List<Segment> segments = new ArrayList<>();
+        List<SegmentFile> segments = new ArrayList<>();
         long limit = Long.MAX_VALUE;
         for (int i = files.size() - 1; i >= 0; i--) {
-            long base = Segment.offsetInName(files.get(i));
+            long base = SegmentFile.offsetInName(files.get(i));
             // An index stores the offsets of a segment as 32-bit differences to the base offset.
-            segments.add(new Segment(files.get(i), base, Math.min(limit, base + Integer.MAX_VALUE + 1), leaderEpoch));
+            segments.add(
+                    new SegmentFile(files.get(i), base, Math.min(limit, base + Integer.MAX_VALUE + 1), leaderEpoch));
             limit = base;
         }
         return segments;

@@ -270,7 +270,7 @@ public final class EmbeddedStack implements AutoCloseable {
         warnIfDeleted(directory, settings.data().resolve("edge-id"));
         warnIfDeleted(
                 settings.data().resolve("history/history.db"), settings.data().resolve("history"));
-        KafkaDirectory.prepareForStart(directory, Settings.topics(settings).publications());
+        KafkaDirectory.prepareForStart(directory, Settings.topics(settings));
         started.add(() -> KafkaDirectory.recordChecksums(directory));
         EmbeddedKafka kafka =
                 started.add(EmbeddedKafka.launch(directory, settings.kafka().port()));

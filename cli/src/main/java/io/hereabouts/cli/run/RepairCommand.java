@@ -10,6 +10,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.truncation.LossReporter;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -52,6 +53,7 @@ public final class RepairCommand implements Callable<Integer> {
         if (!Files.isDirectory(directory)) {
             throw new InputException(directory + " does not exist; set 'data' to the data directory of 'up'");
         }
+        TopicCatalogue topics = Settings.topics(settings);
         PrintWriter out = spec.commandLine().getOut();
         DataDirectoryLock lock = DataDirectoryLock.acquire(settings.data());
         try (lock) {
@@ -67,10 +69,13 @@ public final class RepairCommand implements Callable<Integer> {
             if (isDryRun) {
                 return 1;
             }
+            if (!inspected.hasTopic(topics.logEnds())) {
+                throw new InputException("the loss cannot be recorded, because there is no Kafka topic "
+                        + topics.logEnds() + "; set topics.prefix as for 'up'");
+            }
             inspected.repair();
             try (EmbeddedKafka kafka = EmbeddedKafka.launch(directory, 0);
-                    LossReporter reporter =
-                            new LossReporter(KafkaConnection.to(kafka.bootstrapServers()), Settings.topics(settings))) {
+                    LossReporter reporter = new LossReporter(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
                 reporter.report(inspected.lostOffsets());
             }
             KafkaDirectory.recordChecksums(directory);

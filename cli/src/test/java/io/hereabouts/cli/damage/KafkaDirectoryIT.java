@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,12 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaDirectoryIT {
 
     private static final String METADATA = "__cluster_metadata-0";
+    private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
     @TempDir
     Path directory;
 
     @Test
-    void shouldTellDamageFromCompactionRetentionAndSnapshots() throws Exception {
+    void shouldTellDamageFromCompactionRetentionAndSnapshots(@TempDir Path backup) throws Exception {
         try (EmbeddedKafka kafka = launch()) {
             useForLong(KafkaConnection.to(kafka.bootstrapServers()));
         }
@@ -39,16 +42,39 @@ class KafkaDirectoryIT {
 
         List<Path> snapshots = files(METADATA, ".checkpoint");
         Files.write(snapshots.get(snapshots.size() - 1), new byte[0]);
-        KafkaDirectory.prepareForStart(directory, "publications");
-        try (EmbeddedKafka kafka = launch();
-                Admin admin = Admin.create(
-                        KafkaConnection.to(kafka.bootstrapServers()).base("test"))) {
-            assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder("compacted", "recreated");
-        }
+        assertStartsWithAllTopics();
 
-        Files.write(files(METADATA, ".log").get(0), new byte[0]);
-        assertThatThrownBy(() -> KafkaDirectory.prepareForStart(directory, "publications"))
+        Path oldMetadata = Files.createDirectory(backup.resolve(METADATA));
+        for (Path file : files(METADATA, "")) {
+            Files.copy(file, oldMetadata.resolve(file.getFileName()));
+        }
+        Path metadataLog = files(METADATA, ".log").get(0);
+        byte[] bytes = Files.readAllBytes(metadataLog);
+        bytes[200] ^= 1; // A snapshot has this record too.
+        Files.write(metadataLog, bytes);
+        assertStartsWithAllTopics();
+
+        Files.write(metadataLog, new byte[0]);
+        assertThatThrownBy(() -> KafkaDirectory.prepareForStart(directory, TOPICS))
                 .hasMessageContaining(METADATA + " is damaged or missing");
+
+        Utils.delete(directory.resolve(METADATA).toFile());
+        Files.move(oldMetadata, directory.resolve(METADATA));
+        assertThatThrownBy(() -> KafkaDirectory.inspectAll(directory))
+                .hasMessageContaining(METADATA + " is older than the partitions");
+    }
+
+    private void assertStartsWithAllTopics() throws Exception {
+        KafkaDirectory.prepareForStart(directory, TOPICS);
+        try (EmbeddedKafka kafka = launch()) {
+            KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
+            try (Admin admin = Admin.create(connection.base("test"));
+                    var producer = new KafkaProducer<byte[], byte[]>(connection.producer("test"))) {
+                assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder("compacted", "recreated");
+                write(producer, "compacted", 1);
+                write(producer, "recreated", 1);
+            }
+        }
     }
 
     private void useForLong(KafkaConnection kafka) throws Exception {

@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -72,6 +75,32 @@ class PartitionLogTest {
         assertThat(gaps(1, false)).isEmpty();
         assertThat(gaps(2, false)).as("the record was flushed").hasSize(1);
         assertThat(gaps(0, true)).hasSize(1);
+
+        Files.write(segment(2), batches(2));
+        assertThat(gaps(1, false))
+                .as("Kafka flushes a full segment in the background")
+                .isEmpty();
+        assertThat(gaps(2, false)).hasSize(1);
+    }
+
+    @Test
+    void shouldNameTheTransactionWhoseMarkerIsDamaged() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(batches(0));
+        bytes.writeBytes(Utils.toArray(MemoryRecords.withTransactionalRecords(
+                        1, Compression.NONE, 7, (short) 0, 0, LEADER_EPOCH, new SimpleRecord(new byte[1]))
+                .buffer()));
+        byte[] marker = Utils.toArray(MemoryRecords.withEndTransactionMarker(
+                        2, 0, LEADER_EPOCH, 7, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0))
+                .buffer());
+        marker[marker.length - 2] ^= 1;
+        bytes.writeBytes(marker);
+        Files.write(segment(0), bytes.toByteArray());
+
+        assertThat(repair(3))
+                .singleElement()
+                .asString()
+                .contains("the record at offset 2 is damaged", "the transaction from offset 1 on may be lost too");
     }
 
     @Test
@@ -92,13 +121,13 @@ class PartitionLogTest {
         Checksums.write(kafka);
         Files.delete(segment(0));
 
-        assertThat(gaps(3, true).values()).containsExactly(List.of(new Gap(0, 0, 0, 2)));
+        assertThat(gaps(3, true).values()).containsExactly(List.of(new Gap(0, 0, 0, 2, OptionalLong.empty())));
 
         Files.writeString(kafka.resolve(".kafka_cleanshutdown"), "a later stop, of an older release");
         assertThat(gaps(3, true)).isEmpty();
     }
 
-    private Map<Segment, List<Gap>> gaps(long flushedOffset, boolean wasStoppedCleanly) throws IOException {
+    private Map<SegmentFile, List<Gap>> gaps(long flushedOffset, boolean wasStoppedCleanly) throws IOException {
         return new PartitionLog(new TopicPartition("t", 0), partition, LEADER_EPOCH, flushedOffset)
                 .findGaps(Checksums.read(kafka), wasStoppedCleanly, Long.MAX_VALUE);
     }

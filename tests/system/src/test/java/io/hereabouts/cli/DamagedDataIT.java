@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -69,10 +70,17 @@ class DamagedDataIT {
             "kafka/__cluster_metadata-0/.*\\.log",
             "kafka/__consumer_offsets-0/.*\\.log",
             "kafka/__transaction_state-0/.*\\.log",
-            "kafka/hereabouts.(publications|events|deliveries).*/.*\\.log",
-            "kafka/hereabouts.(sessions|retained|rules|entities)-.*/.*\\.log",
-            "kafka/hereabouts.(state|tracker).*/.*\\.log",
-            "kafka/hereabouts.(filters|interests|edges|log-ends|generations)-.*/.*\\.log");
+            segmentOf("publications"),
+            segmentOf("deliveries"),
+            segmentOf("sessions"),
+            segmentOf("retained"),
+            segmentOf("rules"),
+            segmentOf("entities"),
+            segmentOf("state"),
+            segmentOf("tracker-entities-changelog"),
+            segmentOf("edges"),
+            segmentOf("log-ends"),
+            segmentOf("(filters|interests|events|generations)"));
 
     private enum Damage {
         DELETE,
@@ -183,15 +191,31 @@ class DamagedDataIT {
         return Stream.concat(REBUILDABLE.stream(), OTHERS.stream());
     }
 
+    @Test
+    void shouldRepairASegmentThatTheSeedChooses() throws Exception {
+        List<String> segments =
+                OTHERS.stream().filter(kind -> kind.contains("hereabouts")).toList();
+        damageAndStart(segments.get(new Random(SEED).nextInt(segments.size())));
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("kinds")
     void shouldHaveAllDataOrNameTheDamageAndARemedyThatWorks(String kind) throws Exception {
-        Path damaged = damageOneFile(kind, new Random(31 * SEED + kind.hashCode()));
+        damageAndStart(kind);
+    }
+
+    private void damageAndStart(String kind) throws Exception {
+        Random random = new Random(31 * SEED + kind.hashCode());
+        Path damaged = damageOneFile(kind, random);
+        if (kind.endsWith("\\.log") && random.nextBoolean()) {
+            // The data of version 4.1.0 has no checksums.
+            Files.delete(data.resolve("kafka/checksums.gz"));
+        }
 
         if (kind.equals("history/history.db")) {
             try (ChildProcess up = Launcher.up(data).start().awaitReady()) {
-                assertHasMessagesAndRules(up);
+                assertHasDataOutside("history", up);
                 await().until(() -> up.output().contains("history.db") || hasHistory(up));
             }
         } else if (kind.startsWith("kafka/__cluster") && kind.endsWith("log")) {
@@ -202,6 +226,7 @@ class DamagedDataIT {
             assertThat(refusal()).contains(damaged.getParent().getFileName() + "/", "hereabouts repair");
             assertThat(repair().code()).isZero();
             try (ChildProcess up = Launcher.up(data).start()) {
+                assertHasDataOutside(damaged.getParent().getFileName().toString(), up);
                 assertServesNewMessages(up);
             }
         } else {
@@ -220,7 +245,11 @@ class DamagedDataIT {
     }
 
     private Path damageOneFile(String kind, Random random) throws IOException {
-        List<Path> candidates = files(kind);
+        // The longest files of a kind have our data. Many partitions have only the record that begins them.
+        List<Path> candidates = files(kind).stream()
+                .sorted(Comparator.comparingLong(file -> -file.toFile().length()))
+                .limit(kind.equals(segmentOf("entities")) ? 1 : 4)
+                .toList();
         Path file = candidates.get(random.nextInt(candidates.size()));
         Damage damage = Damage.values()[random.nextInt(Damage.values().length)];
         System.out.println("seed " + SEED + ": " + damage + " " + data.relativize(file));
@@ -253,25 +282,40 @@ class DamagedDataIT {
     }
 
     private static void assertHasAllData(ChildProcess up) throws Exception {
-        assertHasMessagesAndRules(up);
-        awaitStateAndHistory(up);
+        assertHasDataOutside("", up);
         assertThat(up.output()).doesNotContain("lost records");
         assertServesNewMessages(up);
     }
 
-    private static void assertHasMessagesAndRules(ChildProcess up) throws Exception {
+    /** Checks all data that does not depend on a directory, such as that of a partition. */
+    private static void assertHasDataOutside(String damaged, ChildProcess up) throws Exception {
         try (MqttTestClient office = MqttTestClient.create(up.port("mqtt"), "office");
                 MqttTestClient newcomer = MqttTestClient.connected(up.port("mqtt"), "newcomer")) {
-            assertThat(office.resumeSession(86_400)).isTrue();
-            newcomer.subscribe("gps/#", AT_LEAST_ONCE);
-            await().untilAsserted(() -> {
-                assertThat(office.payloads()).as("queue").containsAll(payloads(0));
-                assertThat(newcomer.payloads()).as("retained").containsExactlyInAnyOrderElementsOf(payloads(0));
-            });
+            assertThat(office.resumeSession(86_400) || damaged.contains("sessions"))
+                    .isTrue();
+            if (!damaged.contains("sessions") && !damaged.contains("deliveries")) {
+                await().untilAsserted(() -> assertThat(office.payloads()).containsAll(payloads(0)));
+            }
+            if (!damaged.contains("retained")) {
+                newcomer.subscribe("gps/#", AT_LEAST_ONCE);
+                await().untilAsserted(
+                                () -> assertThat(newcomer.payloads()).containsExactlyInAnyOrderElementsOf(payloads(0)));
+            }
         }
         Http console = new Http(up.port("console"));
-        assertThat(console.get("/api/rules").body()).contains("gps/{id}");
-        assertThat(console.get("/api/entities").body()).contains("north");
+        if (!damaged.contains("rules")) {
+            assertThat(console.get("/api/rules").body()).contains("gps/{id}");
+        }
+        if (!damaged.contains("entities")) {
+            assertThat(console.get("/api/entities").body()).contains("north");
+        }
+        if (!damaged.contains(".state") && !damaged.equals("history")) {
+            awaitStateAndHistory(up);
+        }
+    }
+
+    private static String segmentOf(String topic) {
+        return "kafka/hereabouts." + topic + ".*/.*\\.log";
     }
 
     private static void awaitStateAndHistory(ChildProcess up) throws Exception {

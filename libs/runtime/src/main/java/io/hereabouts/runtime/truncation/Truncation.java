@@ -10,7 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The loss of the last records of a Kafka partition, after a power cut or an unclean leader election.
+ * The loss of the last records of a Kafka partition, after a power cut or an unclean leader election. The
+ * repair of a damaged file reports its losses in the same way, although they can be anywhere in a partition.
  *
  * @param leaderEpoch a leader epoch in which the partition still had the records
  * @param from the first offset that is known to be lost

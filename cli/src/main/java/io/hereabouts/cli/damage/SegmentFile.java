@@ -14,8 +14,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.DefaultRecord;
@@ -32,7 +35,7 @@ import org.apache.kafka.common.utils.Utils;
  * @param offsetLimit all records of the file have a lower offset
  * @param leaderEpoch no batch of the file has a higher leader epoch
  */
-record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
+record SegmentFile(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
 
     /**
      * The result of reading a segment.
@@ -64,6 +67,7 @@ record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
     /** Verifies all batches, and passes each intact batch to {@code intact}, which must not keep the batch. */
     Scan scan(Consumer<RecordBatch> intact) throws IOException {
         List<Gap> gaps = new ArrayList<>();
+        Map<Long, Long> openTransactions = new HashMap<>();
         long endByte = 0;
         long endOffset = baseOffset;
         if (Files.exists(file)) {
@@ -76,8 +80,9 @@ record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
                     }
                     if (position > endByte) {
                         gaps.add(new Gap(
-                                endByte, position, endOffset, batch.get().baseOffset()));
+                                endByte, position, endOffset, batch.get().baseOffset(), oldest(openTransactions)));
                     }
+                    followTransactions(batch.get(), openTransactions);
                     intact.accept(batch.get());
                     position += batch.get().sizeInBytes();
                     endByte = position;
@@ -85,7 +90,20 @@ record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
                 }
             }
         }
-        return new Scan(gaps, new Gap(endByte, size(), endOffset, endOffset));
+        return new Scan(gaps, new Gap(endByte, size(), endOffset, endOffset, oldest(openTransactions)));
+    }
+
+    /** Updates the first offset of each open transaction, by producer id. */
+    private static void followTransactions(RecordBatch batch, Map<Long, Long> open) {
+        if (batch.isControlBatch()) {
+            open.remove(batch.producerId());
+        } else if (batch.isTransactional()) {
+            open.putIfAbsent(batch.producerId(), batch.baseOffset());
+        }
+    }
+
+    private static OptionalLong oldest(Map<Long, Long> openTransactions) {
+        return openTransactions.values().stream().mapToLong(Long::longValue).min();
     }
 
     /** A batch's checksum covers neither its base offset nor its leader epoch, so these are checked separately. */
@@ -115,12 +133,15 @@ record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
                 : "the records from offset " + gap.fromOffset() + (count > 1 ? " to " + (gap.toOffset() - 1) : " on")
                         + " are ";
         String name = file.getParent().getFileName() + "/" + file.getFileName() + ": ";
+        String transaction = gap.transactionOffset().isEmpty()
+                ? ""
+                : "; the transaction from offset " + gap.transactionOffset().getAsLong() + " on may be lost too";
         if (gap.fromByte() == gap.toByte()) {
-            return name + offsets + "missing";
+            return name + offsets + "missing" + transaction;
         }
         try (BatchReader reader = new BatchReader(file)) {
             return name + offsets + "damaged"
-                    + reader.batchAt(gap.fromByte()).map(Segment::content).orElse("");
+                    + reader.batchAt(gap.fromByte()).map(SegmentFile::content).orElse("") + transaction;
         }
     }
 
@@ -173,6 +194,10 @@ record Segment(Path file, long baseOffset, long offsetLimit, int leaderEpoch) {
             }
             copy(position, size(), target);
             target.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(copy);
+            throw new IOException(
+                    "Failed to write a repaired copy of " + file + ", which needs " + (size() >> 20) + " MiB: " + e, e);
         }
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
     }
