@@ -81,7 +81,9 @@ class DocumentationIT {
 
     @Test
     void shouldRunTheFleetTutorial() throws Exception {
-        try (Walkthrough reader = new Walkthrough(checkout, Tutorials.FLEET, QUICK_JVM);
+        Map<String, String> withSmallHeap =
+                Map.of("HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS + " -Xmx" + SmallMachineIT.HEAP_MEGABYTES + "m");
+        try (Walkthrough reader = new Walkthrough(checkout, Tutorials.FLEET, withSmallHeap);
                 Tutorials tutorials = new Tutorials(checkout, CONSOLE)) {
             reader.followUntil(Tutorials.STEP_2);
             tutorials.fleet(reader);

@@ -31,7 +31,7 @@ public final class Launcher {
     private static final Pattern READY = Pattern.compile("\\w+ ready[:;]|console: ");
 
     private static final Map<String, Pattern> PORTS = Map.of(
-            "mqtt", Pattern.compile("MQTT on [\\w.]+:(\\d+)"),
+            "mqtt", Pattern.compile("MQTT(?: on|:) [\\w.]+:(\\d+)"),
             "kafka", Pattern.compile("Kafka on [\\w.]+:(\\d+)"),
             "http", Pattern.compile("health on http://[\\w.]+:(\\d+)"),
             "console", Pattern.compile("^console(?: ready)?: https?://[\\w.]+:(\\d+)"));
