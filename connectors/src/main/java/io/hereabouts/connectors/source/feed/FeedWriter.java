@@ -175,8 +175,8 @@ final class FeedWriter implements AutoCloseable {
         }
         reader.readToEnd(this::restore);
         if (isFenced) {
-            throw new ConnectorException(
-                    "another source with the id " + id + " has taken over; to run both, give each its own --id");
+            throw new ConnectorException("another source with the id " + id
+                    + " has taken over, or has removed the items; to run two sources, give each its own --id");
         }
     }
 
