@@ -84,6 +84,12 @@ public final class UpCommand implements Callable<Integer> {
             return 0;
         } catch (StartException | IOException e) {
             throw new FailedException(String.valueOf(e.getMessage()));
+        } catch (ExceptionInInitializerError e) {
+            // Kafka's classes register a shutdown hook, which Java refuses once a signal has arrived.
+            if (!end.isDone()) {
+                throw e;
+            }
+            return 0;
         } finally {
             shutdown.complete();
         }
