@@ -15,6 +15,8 @@
   <!-- Logs a NotControllerException if the embedded controller registers itself while it still replays its log. Kafka
        retries that request. The error of any other request also reaches the client that has sent it. -->
   <logger name="kafka.server.ControllerApis" level="OFF"/>
+  <!-- Logs an error for each index that Kafka rebuilds. A failure to load a log also ends the start. -->
+  <logger name="org.apache.kafka.storage.internals.log.LogLoader" level="OFF"/>
   <!-- Warns about a timestamp that is only milliseconds ahead of the file system clock. -->
   <logger name="LogFutureTimestampLogger" level="ERROR"/>
   <!-- Warns when a consumer asks for the end offsets of partitions that it is about to read. -->

@@ -20,7 +20,8 @@ import java.util.zip.GZIPOutputStream;
 /**
  * The list of Kafka's files that a clean stop leaves for the next start. It has the size of each segment, whose batches
  * have checksums of their own, and a checksum of each index and checkpoint. Kafka trusts these files after a clean
- * stop. After a crash the list is empty, and Kafka itself rebuilds the indexes that it had not flushed. Not thread-safe.
+ * stop. After a crash the list is empty, and Kafka itself rebuilds the indexes that it had not flushed. Not
+ * thread-safe.
  */
 final class Checksums {
 
@@ -70,7 +71,7 @@ final class Checksums {
         }
     }
 
-    /** Removes a repaired segment from the stored list, so that it does not count as shrunk if the repair fails later. */
+    /** Removes a repaired segment from the stored list, so that a later inspection does not find it shrunk. */
     void forget(Path segment) throws IOException {
         files.remove(directory.relativize(segment).toString());
         store();

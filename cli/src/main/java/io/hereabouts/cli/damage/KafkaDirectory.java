@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kafka expects another broker to have a copy of its data. It therefore deletes a partition that lacks a small file,
  * and cuts a log at the first damaged batch. The embedded Kafka has no copy, so each start first inspects the files.
- * {@link #prepareForStart} rebuilds what can be rebuilt, and only {@link #repair} gives up records. The caller must hold
- * the lock of the data directory. Not thread-safe.
+ * {@link #prepareForStart} rebuilds what can be rebuilt, and only {@link #repair} gives up records. The caller must
+ * hold the lock of the data directory. Not thread-safe.
  */
 public final class KafkaDirectory {
 
@@ -46,6 +46,7 @@ public final class KafkaDirectory {
     private static final Pattern EPOCH_ENTRY = Pattern.compile("(?m)^(\\d{1,10}) \\d+$");
 
     private static final int MAX_LISTED = 10;
+    private static final int MAX_LINE_LENGTH = 300;
     private static final String BACKUP = "a backup of the whole data directory (see 'Backup' in the operations guide)";
 
     private final Path directory;
@@ -89,7 +90,10 @@ public final class KafkaDirectory {
                     + inspected.directory.getParent() + "' and the other settings of 'up':"
                     + losses.stream()
                             .limit(MAX_LISTED)
-                            .map(loss -> "\n  - " + loss)
+                            .map(loss -> "\n  - "
+                                    + (loss.length() > MAX_LINE_LENGTH
+                                            ? loss.substring(0, MAX_LINE_LENGTH) + "…"
+                                            : loss))
                             .collect(Collectors.joining())
                     + (losses.size() > MAX_LISTED ? "\n  - and " + (losses.size() - MAX_LISTED) + " more" : ""));
         }

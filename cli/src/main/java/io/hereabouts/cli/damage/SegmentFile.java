@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.DefaultRecord;
 import org.apache.kafka.common.record.DefaultRecordBatch;
@@ -152,25 +153,22 @@ record SegmentFile(Path file, long baseOffset, long offsetLimit, int leaderEpoch
             ByteBuffer bytes = ByteBuffer.wrap(records.readNBytes(BatchReader.MAX_BATCH_BYTES / 4));
             while (bytes.hasRemaining()) {
                 ByteBuffer key = DefaultRecord.readFrom(bytes, 0, 0, 0, null).key();
-                // The key of a retained message has U+0000 between the topic name and the entity.
-                keys.add(key == null ? "" : new String(Utils.toArray(key), UTF_8).replace('\0', ' '));
+                keys.add(key == null ? "" : new String(Utils.toArray(key), UTF_8));
             }
         } catch (IOException | KafkaException | IllegalArgumentException e) {
             // The damage hides the remaining keys.
         }
-        List<String> printable = keys.stream()
-                .map(String::strip)
-                .filter(key -> key.matches("[^\\p{C}\\uFFFD]{1,200}"))
+        // In the key of a retained message, U+0000 precedes the entity, or U+0001 and a hash if there is no entity.
+        String printable = keys.stream()
+                .map(key -> key.replaceFirst("(?s)\\x00\\x01.*", "")
+                        .replace('\0', ' ')
+                        .strip())
+                .filter(key -> key.matches("[^\\p{C}\\uFFFD]+"))
                 .distinct()
                 .map(key -> "'" + key + "'")
-                .toList();
-        String more = printable.size() > 5 ? " and " + (printable.size() - 5) + " more" : "";
+                .collect(Collectors.joining(", "));
         return " (written at " + Instant.ofEpochMilli(damaged.maxTimestamp())
-                + (printable.isEmpty()
-                        ? ""
-                        : ", keys "
-                                + String.join(", ", printable.stream().limit(5).toList()))
-                + more + ")";
+                + (printable.isEmpty() ? "" : ", keys " + printable) + ")";
     }
 
     /**

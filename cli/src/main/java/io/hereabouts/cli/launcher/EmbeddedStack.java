@@ -25,6 +25,7 @@ import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.writing.WorldTarget;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -267,9 +268,7 @@ public final class EmbeddedStack implements AutoCloseable {
             return settings.kafka().bootstrapServers().get();
         }
         Path directory = EmbeddedKafka.directoryIn(settings.data());
-        warnIfDeleted(directory, settings.data().resolve("edge-id"));
-        warnIfDeleted(
-                settings.data().resolve("history/history.db"), settings.data().resolve("history"));
+        checkForDeletedStores(settings.data());
         KafkaDirectory.prepareForStart(directory, Settings.topics(settings));
         started.add(() -> KafkaDirectory.recordChecksums(directory));
         EmbeddedKafka kafka =
@@ -277,13 +276,19 @@ public final class EmbeddedStack implements AutoCloseable {
         return kafka.bootstrapServers();
     }
 
-    /** Deleting a whole store is also how a user starts anew, so it does not prevent the start. */
-    private static void warnIfDeleted(Path store, Path evidenceOfEarlierStart) {
-        if (Files.exists(evidenceOfEarlierStart) && !Files.exists(store)) {
+    /** A missing history does not prevent the start, because the broker works without its past. */
+    private static void checkForDeletedStores(Path data) throws IOException {
+        Path kafka = EmbeddedKafka.directoryIn(data).toAbsolutePath();
+        if (!Files.exists(kafka) && Files.exists(data.resolve("tracker"))) {
+            throw new IOException(kafka + " is missing, although this data directory was used before. Restore a backup"
+                    + " (see 'Backup' in the operations guide), or create that directory to start with an empty Kafka");
+        }
+        Path history = data.resolve("history/history.db").toAbsolutePath();
+        if (!Files.exists(history) && Files.exists(history.getParent())) {
             LOG.warn(
-                    "{} is missing although this data directory was used before, so it starts empty. To get its data"
-                            + " back, see 'Backup' in the operations guide",
-                    store.toAbsolutePath());
+                    "{} is missing, so the history begins with the messages that Kafka still has. To get the older"
+                            + " history back, see 'Backup' in the operations guide",
+                    history);
         }
     }
 

@@ -51,7 +51,8 @@ public final class RepairCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         Path directory = EmbeddedKafka.directoryIn(settings.data()).toAbsolutePath();
         if (!Files.isDirectory(directory)) {
-            throw new InputException(directory + " does not exist; set 'data' to the data directory of 'up'");
+            throw new InputException(
+                    directory + " does not exist; set 'data' to the data directory of 'up', or restore a backup");
         }
         TopicCatalogue topics = Settings.topics(settings);
         PrintWriter out = spec.commandLine().getOut();

@@ -3,6 +3,7 @@ package io.hereabouts.cli.damage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.schemas.kafka.RetainedKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.ControlRecordType;
@@ -56,6 +58,20 @@ class PartitionLogTest {
             assertThat(keys).as("bit %d", bit).isEqualTo(Map.of(0L, "key 0", 2L, "key 2", 3L, "key 3"));
             assertThat(gaps(4, true)).isEmpty();
         }
+    }
+
+    @Test
+    void shouldNameEveryRetainedMessageOfADamagedBatch() throws IOException {
+        SimpleRecord[] records = IntStream.range(0, 9)
+                .mapToObj(i -> new RetainedKey("valve/" + i, i == 0 ? "pump" : "\u0001client"))
+                .map(key -> new SimpleRecord(key.bytes(), new byte[4]))
+                .toArray(SimpleRecord[]::new);
+        byte[] bytes = Utils.toArray(
+                MemoryRecords.withRecords(Compression.NONE, records).buffer());
+        bytes[bytes.length - 2] ^= 1;
+        Files.write(segment(0), bytes);
+
+        assertThat(repair(9)).singleElement().asString().contains("'valve/0 pump', 'valve/1', ", "'valve/8')");
     }
 
     @Test

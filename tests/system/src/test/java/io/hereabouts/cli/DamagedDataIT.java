@@ -139,6 +139,9 @@ class DamagedDataIT {
 
         assertThat(refusal()).contains("__cluster_metadata-0", "'Backup' in the operations guide");
         assertThat(repair().code()).isEqualTo(1);
+
+        Utils.delete(data.resolve("kafka").toFile());
+        assertThat(refusal()).contains(data.resolve("kafka") + " is missing", "'Backup' in the operations guide");
     }
 
     @Test

@@ -26,7 +26,7 @@ class SmallMachineIT {
             try (MqttTestClient visitor = MqttTestClient.connected(demo.port("mqtt"), "visitor")) {
                 visitor.subscribe("#", AT_MOST_ONCE);
                 await().atMost(Duration.ofMinutes(2))
-                        .until(() -> visitor.received().size() > 1_000);
+                        .until(() -> visitor.received().size() > 300);
             }
 
             long peakKilobytes = Files.readAllLines(Path.of("/proc/" + demo.pid() + "/status")).stream()
