@@ -1,6 +1,7 @@
 package io.hereabouts.cli.damage;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -151,7 +152,7 @@ public final class KafkaDirectory {
         for (Path file : damagedFiles) {
             LOG.warn("Rebuilding {}, which is damaged or missing", file);
             if (!replacements.containsKey(file)) {
-                deleteIndexes(file.getParent());
+                deleteIndexesBeside(file);
             }
             Files.deleteIfExists(file);
         }
@@ -159,11 +160,11 @@ public final class KafkaDirectory {
             LOG.warn(
                     "Removing damaged records from {}; a snapshot has them too",
                     segment.getKey().file());
-            deleteIndexes(segment.getKey().file().getParent());
+            deleteIndexesBeside(segment.getKey().file());
             segment.getKey().rewriteWithout(segment.getValue());
         }
         for (var segment : gaps.entrySet()) {
-            deleteIndexes(segment.getKey().file().getParent());
+            deleteIndexesBeside(segment.getKey().file());
             segment.getKey().rewriteWithout(segment.getValue());
             checksums.forget(segment.getKey().file());
         }
@@ -177,7 +178,8 @@ public final class KafkaDirectory {
      * Makes Kafka rebuild all files that it derives from the segments of a partition. It does that for each segment
      * whose offset index is missing, and these indexes are deleted first, in case this process is killed.
      */
-    private void deleteIndexes(Path partition) throws IOException {
+    private void deleteIndexesBeside(Path damaged) throws IOException {
+        Path partition = requireNonNull(damaged.getParent());
         if (partition.equals(directory)) {
             return;
         }

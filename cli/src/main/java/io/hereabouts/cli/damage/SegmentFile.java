@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -133,7 +134,7 @@ record SegmentFile(Path file, long baseOffset, long offsetLimit, int leaderEpoch
                 ? "the record at offset " + gap.fromOffset() + " is "
                 : "the records from offset " + gap.fromOffset() + (count > 1 ? " to " + (gap.toOffset() - 1) : " on")
                         + " are ";
-        String name = file.getParent().getFileName() + "/" + file.getFileName() + ": ";
+        String name = requireNonNull(file.getParent()).getFileName() + "/" + file.getFileName() + ": ";
         String transaction = gap.transactionOffset().isEmpty()
                 ? ""
                 : "; the transaction from offset " + gap.transactionOffset().getAsLong() + " on may be lost too";

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -81,7 +82,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         Properties defaults = settings(log, brokerPort, controllerPort);
         customize.accept(settings);
         format(log, settings);
-        boolean isAlone = settings.get(VOTERS).equals(defaults.get(VOTERS));
+        boolean isAlone = Objects.equals(settings.get(VOTERS), defaults.get(VOTERS));
         if (isAlone && KafkaDirectory.hasCrashed(log)) {
             unregisterCrashedBroker(defaults, controllerPort);
         }
