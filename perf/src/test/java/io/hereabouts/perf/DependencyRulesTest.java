@@ -1,7 +1,9 @@
 package io.hereabouts.perf;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -108,8 +110,8 @@ class DependencyRulesTest {
             .and()
             .resideOutsideOfPackage("io.hereabouts.bridge.listener")
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.netty..");
+            // The settings use Netty's table of OpenSSL's names, before a listener exists.
+            .dependOnClassesThat(resideInAPackage("io.netty..").and(not(simpleName("CipherSuiteConverter"))));
 
     @ArchTest
     static final ArchRule theEdgeUsesNoReflection = noClasses()
