@@ -1,12 +1,15 @@
 package io.hereabouts.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.testkit.mqtt.RawMqtt;
 import io.hereabouts.testkit.process.HaProxy.Backend;
 import io.hereabouts.testkit.process.HaProxy.Header;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -103,6 +106,10 @@ class HaProxyIT {
                     .hasSize(1);
 
             third.close();
+            // The port still accepts a connection until the thread that waits in accept() has woken up.
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> new Socket(InetAddress.getLoopbackAddress(), third.getLocalPort()).close())
+                    .isInstanceOf(ConnectException.class));
             assertThat(backendsOf(haproxy, plain)).zipSatisfy(byId, (now, before) -> assertThat(now)
                     .isIn(before == 2 ? List.of(0, 1) : List.of(before)));
         }
