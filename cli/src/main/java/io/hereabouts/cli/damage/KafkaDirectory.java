@@ -62,7 +62,10 @@ public final class KafkaDirectory {
     private final Map<Path, String> replacements = new TreeMap<>();
 
     private final Map<SegmentFile, List<Gap>> gaps = new LinkedHashMap<>();
+
+    /** The gaps in Kafka's metadata log that lose nothing, because a snapshot has the same records. */
     private final Map<SegmentFile, List<Gap>> redundantGaps = new LinkedHashMap<>();
+
     private final List<Truncation> lostOffsets = new ArrayList<>();
 
     private KafkaDirectory(Path directory) {
@@ -74,8 +77,8 @@ public final class KafkaDirectory {
     /**
      * Inspects the directory, which may be missing, and rebuilds or deletes the damaged files that hold no records.
      *
-     * @param topics names the Kafka topics of which only the newest records are verified, because nobody reads the
-     *     older ones again: {@code publications} in each generation, {@code events} and {@code dead-letters}
+     * @param topics names the Kafka topics of which only the newest records are verified, because the older ones
+     *     are rarely read: {@code publications} in each generation, {@code events} and {@code dead-letters}
      * @throws IOException if records are damaged or missing. Nothing has been changed then, and the message lists the
      *     damage and names the remedy.
      */
@@ -110,6 +113,12 @@ public final class KafkaDirectory {
         KafkaDirectory inspected = new KafkaDirectory(directory);
         inspected.inspect(topic -> false);
         return inspected;
+    }
+
+    /** Tests whether the directory is missing, or has neither Kafka's metadata nor its {@code meta.properties}. */
+    public static boolean isUnused(Path directory) {
+        return !Files.exists(directory.resolve(MetadataLog.DIRECTORY))
+                && !Files.exists(directory.resolve("meta.properties"));
     }
 
     /** Tests whether Kafka has run in this directory, and has not stopped cleanly. */
@@ -217,7 +226,8 @@ public final class KafkaDirectory {
         SortedSet<Path> metadataFiles = checksums.filesIn(metadata);
         boolean hasPartitions = files.stream()
                 .anyMatch(file -> !file.equals(metadata) && file.toString().matches(".*-\\d+"));
-        // The controller writes before the broker deletes its marker of a clean stop, so only the checksums tell.
+        // At a start, the controller appends to this log while the file .kafka_cleanshutdown still exists. So only
+        // our list of checksums, which is deleted before that, proves that no write was interrupted.
         MetadataLog log = MetadataLog.read(metadataFiles, /* mayBeTorn= */ checksums.isEmpty())
                 .filter(read -> !hasPartitions || !read.topics().isEmpty())
                 .orElseThrow(() -> unusableMetadata("is damaged or missing"));
@@ -287,7 +297,10 @@ public final class KafkaDirectory {
         }
     }
 
-    /** The cluster id can be replaced, because nothing else stores it. The partitions name the id of the directory. */
+    /**
+     * Checks {@code meta.properties} and {@code bootstrap.checkpoint}. A lost cluster id is replaced by a new one,
+     * because nothing else stores it. The directory id is restored from the metadata of the partitions.
+     */
     private void inspectIdentity() throws IOException {
         Optional<Uuid> directoryId = topics.stream()
                 .flatMap(topic -> topic.partitions().values().stream())

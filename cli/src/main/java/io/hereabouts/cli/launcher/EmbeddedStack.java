@@ -276,12 +276,14 @@ public final class EmbeddedStack implements AutoCloseable {
         return kafka.bootstrapServers();
     }
 
-    /** A missing history does not prevent the start, because the broker works without its past. */
+    /** Refuses a used data directory that has lost all of Kafka's files. A lost history causes only a warning. */
     private static void checkForDeletedStores(Path data) throws IOException {
         Path kafka = EmbeddedKafka.directoryIn(data).toAbsolutePath();
-        if (!Files.exists(kafka) && Files.exists(data.resolve("tracker"))) {
-            throw new IOException(kafka + " is missing, although this data directory was used before. Restore a backup"
-                    + " (see 'Backup' in the operations guide), or create that directory to start with an empty Kafka");
+        Path tracker = data.resolve("tracker").toAbsolutePath();
+        if (KafkaDirectory.isUnused(kafka) && Files.exists(tracker)) {
+            throw new IOException(kafka + " is missing or empty, although this data directory was used before."
+                    + " Restore a backup (see 'Backup' in the operations guide), or delete " + tracker
+                    + " too, to start with an empty Kafka");
         }
         Path history = data.resolve("history/history.db").toAbsolutePath();
         if (!Files.exists(history) && Files.exists(history.getParent())) {

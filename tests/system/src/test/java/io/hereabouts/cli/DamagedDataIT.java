@@ -142,6 +142,14 @@ class DamagedDataIT {
 
         Utils.delete(data.resolve("kafka").toFile());
         assertThat(refusal()).contains(data.resolve("kafka") + " is missing", "'Backup' in the operations guide");
+
+        Files.createDirectory(data.resolve("kafka"));
+        assertThat(refusal()).contains("is missing or empty", "delete " + data.resolve("tracker"));
+
+        Utils.delete(data.resolve("tracker").toFile());
+        try (ChildProcess up = Launcher.up(data).start()) {
+            assertServesNewMessages(up);
+        }
     }
 
     @Test
@@ -173,9 +181,11 @@ class DamagedDataIT {
         Map<Path, Integer> before = contents();
         assertThat(repair("--dry-run").code()).isEqualTo(1);
         assertThat(contents()).isEqualTo(before);
-        CommandResult repaired = repair();
-        assertThat(repaired.code()).as(repaired.err()).isZero();
-        assertThat(repaired.out()).contains("'gps/0 van/0'");
+        try (ChildProcess repair =
+                Launcher.command("repair", "--set", "data=" + data).start()) {
+            assertThat(repair.awaitExit(STOP_TIMEOUT)).as(repair.output()).isZero();
+            assertThat(repair.output()).contains("'gps/0 van/0'", "gave up these records");
+        }
 
         try (ChildProcess up = Launcher.up(data).start();
                 MqttTestClient newcomer = MqttTestClient.connected(up.port("mqtt"), "newcomer")) {
