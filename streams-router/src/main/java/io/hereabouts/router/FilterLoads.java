@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.FilterIndex;
+import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.OwnerEpochs;
@@ -32,7 +33,7 @@ final class FilterLoads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterLoads.class);
     private static final int MAX_REMOVALS = 65_536;
-    private static final long TOPIC_CACHE_BYTES = 4L << 20;
+    private static final long TOPIC_CACHE_BYTES = CacheBounds.effective(4L << 20);
 
     /**
      * The maximum number of threads that read partitions in advance, in addition to the stream threads. The number is

@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.runtime.CacheBounds;
+import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.runtime.CacheBounds;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;

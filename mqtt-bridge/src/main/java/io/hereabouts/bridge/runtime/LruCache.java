@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.runtime.ops.CacheBounds;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.chaos;
 
-import io.hereabouts.bridge.runtime.CacheBounds;
 import io.hereabouts.perf.harness.Limit;
 import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.Progress;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.guarantee.PublishLoop;
 import io.hereabouts.testkit.process.Http;
@@ -69,7 +69,7 @@ final class Soak {
     private static final Map<String, String> SETTINGS =
             Map.of("topics.partitions", "4", "kafka.settings.producer.batch.size", "4096");
 
-    /** Options that let the edges' caches fill within minutes, and keep softly reachable objects out of the samples. */
+    /** Options that let the caches fill within minutes, and keep softly reachable objects out of the samples. */
     private static final List<String> JVM_OPTIONS =
             List.of("-D" + CacheBounds.PROPERTY + "=32768", "-XX:SoftRefLRUPolicyMSPerMB=0");
 

@@ -1,7 +1,7 @@
-package io.hereabouts.bridge.runtime;
+package io.hereabouts.runtime.ops;
 
 /**
- * Lets the soak run shrink the caches of an edge. At their real sizes, the caches take days to fill in that run, and
+ * Lets the soak run shrink the caches of edges and routers. At their real sizes, the caches take hours or days to fill in that run, and
  * their growth cannot be told from a leak. This is not a setting, because smaller caches weaken the CPU quotas.
  */
 public final class CacheBounds {
