@@ -34,7 +34,7 @@ final class Commits {
 
     /**
      * The time without records after which the tasks count as idle. It must be longer than the second for which
-     * {@link TrackProcessor} delays a write to {@code state}, or long polls would delay that write further.
+     * {@link Tracks} delays a write to {@code state}, or long polls would delay that write further.
      */
     private static final long IDLE_AFTER_MILLIS = 2_000;
 

@@ -1,0 +1,97 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.tracker.entity.EntityStore;
+import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.message.ForgetRequest;
+import io.hereabouts.tracker.message.Outcome;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.time.Uptime;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.streams.processor.api.Record;
+
+/**
+ * Deletes entities: on request, by their id or by a prefix of it, and after {@code tracker.retention} without a
+ * publication. Confined to the task's stream thread.
+ */
+final class Forgetting {
+
+    /**
+     * The number of scans for expired entities within one {@code tracker.retention}. An entity is therefore deleted at
+     * most a hundredth of the retention late.
+     */
+    private static final int SWEEPS_PER_RETENTION = 100;
+
+    private final Tracks tracks;
+    private final EntityStore store;
+    private final TaskOutput output;
+    private final long retentionMillis;
+
+    Forgetting(Tracks tracks, TaskOutput output, Duration retention) {
+        this.tracks = tracks;
+        this.store = tracks.store();
+        this.output = output;
+        this.retentionMillis = retention.toMillis();
+    }
+
+    Outcome forget(Report request) {
+        String entity = request.entity();
+        if (request.erasesHistory()) {
+            store.delete(entity, null);
+            output.erasure(entity, request.publication(), request.appendedAt());
+        } else {
+            TrackedEntity last = store.get(entity);
+            store.delete(entity, last != null && request.isRemoval() ? endEvents(entity, last) : last);
+        }
+        return Outcome.FORGOTTEN;
+    }
+
+    /** Publishes the end of the live visits and alarms of a removed entity. Returns its state without these visits. */
+    private TrackedEntity endEvents(String entity, TrackedEntity last) {
+        EntityTrack track = tracks.load(entity, last.getOwner(), last);
+        track.remove();
+        output.events(entity, track.events());
+        return TrackedEntity.newBuilder(last).setTracks(List.of()).build();
+    }
+
+    /** Begins to delete the entities with a prefix. {@link #resume} deletes the rest of them. */
+    Outcome forgetPrefix(Record<byte[], byte[]> record) throws UndecodableException {
+        ForgetRequest request = ForgetRequest.decode(record.value(), record.timestamp());
+        store.forget(request);
+        if (request.erasesHistory()) {
+            String key = new String(record.key(), StandardCharsets.UTF_8);
+            output.erasure(key, Framing.decode(record.value(), Publication.class), record.timestamp());
+        }
+        return Outcome.FORGOTTEN;
+    }
+
+    /**
+     * Deletes the entities of requests with a prefix, until none is left or the deadline has passed.
+     *
+     * @param deadline a value of {@link System#nanoTime}
+     */
+    void resume(long deadline) {
+        store.continueForgetting(deadline);
+    }
+
+    /** Returns the milliseconds after which all entities must be passed to {@link #expire} again. */
+    long expiryInterval() {
+        return retentionMillis / SWEEPS_PER_RETENTION;
+    }
+
+    /** Deletes an entity if it has expired by the end of the uptime, and returns whether it has. */
+    boolean expire(String entity, TrackedEntity stored, Uptime processed) {
+        boolean hasExpired = processed.until() - stored.getLastHeard() >= retentionMillis
+                && tracks.load(entity, stored.getOwner(), stored).mayExpire();
+        if (hasExpired) {
+            store.delete(entity, stored);
+            output.expiry(entity, processed.until());
+        }
+        return hasExpired;
+    }
+}

@@ -1,0 +1,104 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TaskHeader;
+import io.hereabouts.schemas.kafka.UserHeader;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the records of a task to the Kafka topics {@code events}, {@code state} and {@code contributions}, and asks
+ * for their commit. Confined to the task's stream thread.
+ */
+final class TaskOutput {
+
+    /** The time for which a transaction stays open after its first event. */
+    private static final Duration EVENT_COMMIT_DELAY = Duration.ofMillis(45);
+
+    /** The time for which a transaction without events stays open after its first change. */
+    private static final Duration STATE_COMMIT_DELAY = Duration.ofMillis(250);
+
+    private final ProcessorContext<byte[], byte[]> context;
+    private final int partitions;
+    private final Commits commits;
+    private final UserPropertyNames names;
+    private final TrackerMetrics metrics;
+
+    TaskOutput(
+            ProcessorContext<byte[], byte[]> context,
+            int partitions,
+            Commits commits,
+            UserPropertyNames names,
+            TrackerMetrics metrics) {
+        this.context = context;
+        this.partitions = partitions;
+        this.commits = commits;
+        this.names = names;
+        this.metrics = metrics;
+    }
+
+    void events(String entity, List<TrackerEvent> events) {
+        for (TrackerEvent event : events) {
+            forward(TrackerTopology.EVENTS, entity, Framing.encode(event.toPublication(names)), new RecordHeaders());
+            if (event.isPublished()) {
+                metrics.event(event);
+            }
+        }
+    }
+
+    void state(String entity, String owner, EntityState state) {
+        Headers headers = new RecordHeaders();
+        UserHeader.write(headers, owner.equals(Report.NO_USER) ? null : owner);
+        forward(TrackerTopology.STATE, entity, Framing.encode(state), headers);
+    }
+
+    void stateTombstone(String entity) {
+        forward(TrackerTopology.STATE, entity, null, new RecordHeaders());
+    }
+
+    /** Writes a contribution to an aggregate, or a tombstone if the value is null. */
+    void contribution(String key, byte @Nullable [] value) {
+        forward(TrackerTopology.CONTRIBUTIONS, key, value, new RecordHeaders());
+    }
+
+    /** Passes a request to erase history on to the recorder, after the events that it erases. */
+    void erasure(String key, Publication request, long appendedAt) {
+        Publication copy =
+                Publication.newBuilder(request).setEventTime(appendedAt).build();
+        Headers task = new TaskHeader(context.taskId().partition(), partitions).toHeaders();
+        forward(TrackerTopology.EVENTS, key, Framing.encode(copy), task);
+    }
+
+    /** Notifies the recorder that the state of an entity has expired. */
+    void expiry(String entity, long time) {
+        Publication expiry = PublicationSink.command("", TrackerTopics.FORGET, "")
+                .setEventTime(time)
+                .build();
+        forward(TrackerTopology.EVENTS, entity, Framing.encode(expiry), new RecordHeaders());
+    }
+
+    /** Asks for the commit of a change to the state store. */
+    void storeChanged() {
+        commits.scheduleWithin(context, Commits.REGULAR_INTERVAL);
+    }
+
+    private void forward(String sink, String key, byte @Nullable [] value, Headers headers) {
+        commits.scheduleWithin(context, sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY);
+        context.forward(
+                new Record<>(key.getBytes(StandardCharsets.UTF_8), value, context.currentSystemTimeMs(), headers),
+                sink);
+    }
+}

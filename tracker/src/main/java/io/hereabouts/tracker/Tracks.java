@@ -1,0 +1,204 @@
+package io.hereabouts.tracker;
+
+import io.hereabouts.schemas.avro.AlarmTrack;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.tracker.aggregate.Contributions;
+import io.hereabouts.tracker.entity.EntityQuota;
+import io.hereabouts.tracker.entity.EntityStore;
+import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.geofence.GeofenceVisits;
+import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.silence.MemberScan;
+import io.hereabouts.tracker.time.Uptime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the {@link EntityTrack}s of a task from its state store, and saves them. Saving or deleting an entity also
+ * writes all that follows from the change: events, contributions, the latest state and timers. Confined to the task's
+ * stream thread.
+ */
+final class Tracks {
+
+    /**
+     * The interval at which {@link #writeOverdue} must be called. Together with the write interval and the commit
+     * delay, it must stay well below the two seconds within which a position counts.
+     */
+    static final Duration WRITE_CHECK_INTERVAL = Duration.ofMillis(100);
+
+    static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
+            + " bytes, because of too many geofences or alarms at once, or very long topic names";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Tracks.class);
+
+    /** The minimum time between two records about the same entity in the Kafka topic {@code state}. */
+    private static final long WRITE_INTERVAL_MILLIS = 1_000;
+
+    private final ProcessorContext<byte[], byte[]> context;
+    private final EntityStore store;
+    private final Supplier<ResolvedRules> rules;
+    private final EntityTimers timers;
+    private final MemberScan members;
+    private final TaskOutput output;
+
+    /**
+     * The entities whose last change is not yet in the Kafka topic {@code state}, with the time of the first such
+     * change, the oldest first. A punctuation writes an entity only a second after that time, because it is cheaper if
+     * the entity's next publication writes it.
+     */
+    private final Map<String, Long> unwritten = new LinkedHashMap<>();
+
+    Tracks(
+            ProcessorContext<byte[], byte[]> context,
+            EntityQuota quota,
+            long cacheBytes,
+            Supplier<ResolvedRules> rules,
+            EntityTimers timers,
+            MemberScan members,
+            TaskOutput output) {
+        this.context = context;
+        this.rules = rules;
+        this.timers = timers;
+        this.members = members;
+        this.output = output;
+        this.store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota, cacheBytes, this::onDelete);
+    }
+
+    EntityStore store() {
+        return store;
+    }
+
+    EntityTrack load(String entity, String owner, @Nullable TrackedEntity stored) {
+        return new EntityTrack(entity, owner, stored, rules.get(), context.currentSystemTimeMs());
+    }
+
+    /**
+     * Saves an entity in the state store, and writes its events. The entity is also written to the Kafka topic
+     * {@code state}, unless it was written there less than a second ago, or there is nothing to say about it yet.
+     *
+     * @return false if nothing was saved or written, because the entity's state is too large
+     */
+    boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+        long now = context.currentSystemTimeMs();
+        long writtenAt = stored == null ? 0 : stored.getWrittenAt();
+        boolean isListed = writtenAt != 0 || track.isWorthListing();
+        boolean writes = isListed && hasIntervalPassed(writtenAt, now);
+        if (writes) {
+            track.recordOpenVisits();
+            track.updateContributions(timers.processed());
+        }
+        TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
+        if (!store.put(entity, state, stored == null)) {
+            track.endUploadEarly();
+            state = track.toRecord(state.getWrittenAt(), state.getWritten());
+            if (!store.put(entity, state, stored == null) && !putWithoutGaps(entity, state, stored == null)) {
+                return false;
+            }
+        }
+        output.storeChanged();
+        output.events(entity, track.events());
+        track.contributionRecords().forEach(output::contribution);
+        if (writes) {
+            output.state(entity, state.getOwner(), track.toLatestState());
+            unwritten.remove(entity);
+        } else if (isListed) {
+            unwritten.putIfAbsent(entity, now);
+        }
+        timers.schedule(entity, track);
+        return true;
+    }
+
+    /** Stores a smaller state. Each gap copies the visits, and the present matters more than late messages. */
+    private boolean putWithoutGaps(String entity, TrackedEntity state, boolean isNew) {
+        TrackedEntity.Builder copy =
+                TrackedEntity.newBuilder(state).setTripGaps(List.of()).setLateMessages(List.of());
+        copy.getAlarmTracks()
+                .replaceAll(
+                        track -> AlarmTrack.newBuilder(track).setGaps(List.of()).build());
+        boolean fits = store.put(entity, copy.build(), isNew);
+        if (fits && !state.getLateMessages().isEmpty()) {
+            // Only so many events are computed at once, so some messages can still be waiting.
+            LOG.warn(
+                    "{} late messages of {} cause no events: {}",
+                    state.getLateMessages().size(),
+                    entity,
+                    TOO_LARGE);
+        }
+        return fits;
+    }
+
+    /** Calls {@link #refresh(String, TrackedEntity, Uptime)} if the entity has a state. */
+    void refresh(String entity, Uptime processed) {
+        TrackedEntity stored = store.get(entity);
+        if (stored != null) {
+            refresh(entity, stored, processed);
+        }
+    }
+
+    /** Applies the current rules and geofences and the due timers to an entity, without a publication. */
+    void refresh(String entity, TrackedEntity stored, Uptime processed) {
+        EntityTrack track = load(entity, stored.getOwner(), stored);
+        track.reconcileVisits();
+        if (!fireTimersAndSave(entity, stored, track, processed)) {
+            LOG.warn("Entity {} does not enter the new geofences at its last fix: {}", entity, TOO_LARGE);
+            var unused = fireTimersAndSave(entity, stored, load(entity, stored.getOwner(), stored), processed);
+        }
+    }
+
+    /** Returns false if nothing was saved or written, because the entity's state is too large. */
+    private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
+        track.fireTimers(processed);
+        track.updateContributions(timers.processed());
+        if (track.hasChanged() || !stored.getWritten()) {
+            return save(entity, stored, track);
+        }
+        timers.schedule(entity, track);
+        return true;
+    }
+
+    /** Writes the entities to the Kafka topic {@code state} whose last change has waited for a second. */
+    void writeOverdue(long now) {
+        List<String> due = unwritten.entrySet().stream()
+                .takeWhile(entry -> hasIntervalPassed(entry.getValue(), now))
+                .map(Map.Entry::getKey)
+                .toList();
+        for (String entity : due) {
+            unwritten.remove(entity);
+            refresh(entity, Uptime.NONE);
+        }
+    }
+
+    /**
+     * Returns whether the minimum time between two writes of an entity has passed. The absolute difference is used
+     * because {@code since} can lie in the future if it comes from another tracker with a wrong clock.
+     */
+    private static boolean hasIntervalPassed(long since, long now) {
+        return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
+    }
+
+    private void onDelete(String entity, @Nullable TrackedEntity last) {
+        if (last != null && last.getFix() != null) {
+            GeofenceVisits visits =
+                    GeofenceVisits.live(entity, last.getOwner(), context.currentSystemTimeMs(), new ArrayList<>());
+            last.getTracks().forEach(track -> visits.exitInHistory(track, last.getFix()));
+            output.events(entity, visits.events());
+        }
+        if (last != null) {
+            Contributions.keysOf(entity, last.getContributions()).forEach(key -> output.contribution(key, null));
+        }
+        timers.cancel(entity);
+        unwritten.remove(entity);
+        output.stateTombstone(entity);
+        if (rules.get().isMember(entity)) {
+            members.request();
+        }
+    }
+}
