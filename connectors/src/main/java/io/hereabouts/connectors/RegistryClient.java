@@ -2,8 +2,8 @@ package io.hereabouts.connectors;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.runtime.ops.Dependency;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryClient {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String MEDIA_TYPE = "application/vnd.schemaregistry.v1+json";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -101,7 +100,7 @@ public final class RegistryClient {
      */
     public int register(String subject, Schema schema) throws ConnectorException, InterruptedException {
         String path = subject(subject);
-        JsonNode body = JSON.createObjectNode().put("schema", schema.toString());
+        JsonNode body = JsonMappers.PLAIN.createObjectNode().put("schema", schema.toString());
         Answer known = send(path, body);
         return requireSuccess(known.isSuccess() ? known : send(path + "/versions", body))
                 .path("id")
@@ -177,9 +176,9 @@ public final class RegistryClient {
 
     private static JsonNode parse(String body) {
         try {
-            return JSON.readTree(body);
+            return JsonMappers.PLAIN.readTree(body);
         } catch (JsonProcessingException e) {
-            return JSON.missingNode();
+            return JsonMappers.PLAIN.missingNode();
         }
     }
 }

@@ -1,9 +1,12 @@
 package io.hereabouts.perf;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -17,6 +20,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.hereabouts.schemas.json.JsonMappers;
 
 /**
  * Enforces which modules and packages may depend on which. ARCHITECTURE.md has the diagram. The test is in this module,
@@ -83,6 +87,17 @@ class DependencyRulesTest {
                     "org.locationtech.jts..",
                     "net.sf.geographiclib..",
                     "org.jspecify..");
+
+    /** The mappers are shared, so a change of their configuration would affect all modules. */
+    @ArchTest
+    static final ArchRule onlyJsonMappersCreatesOrConfiguresAMapperForJson = noClasses()
+            .that()
+            .doNotBelongToAnyOf(JsonMappers.class)
+            .and()
+            .resideOutsideOfPackage("io.hereabouts.testkit..")
+            .should()
+            .callCodeUnitWhere(target(owner(nameMatching(".*\\.(ObjectMapper|JsonMapper|JsonFactory)")))
+                    .and(target(nameMatching("<init>|builder|enable|disable|configure|register.*|set.*"))));
 
     @ArchTest
     static final ArchRule overlayIsIndependentOfKafkaAndMqtt = noClasses()

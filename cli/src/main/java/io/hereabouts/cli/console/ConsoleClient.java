@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.cli.common.CredentialOptions;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
@@ -16,6 +15,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.ops.AddressAdvice;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -37,7 +37,8 @@ final class ConsoleClient {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** A parser that keeps decimal numbers exactly as written, so that printed payloads do not change. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
+    private static final ObjectMapper JSON = JsonMappers.PLAIN
+            .rebuild()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();

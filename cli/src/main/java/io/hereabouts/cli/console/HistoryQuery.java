@@ -2,13 +2,13 @@ package io.hereabouts.cli.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.console.history.Export;
 import io.hereabouts.console.history.Listing;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -112,8 +112,10 @@ abstract class HistoryQuery implements Callable<Integer> {
         private final JsonGenerator json;
 
         JsonExport(Listing listing, JsonNode first, Writer out) throws IOException {
-            json = new ObjectMapper()
+            json = JsonMappers.PLAIN
+                    .rebuild()
                     .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
+                    .build()
                     .createGenerator(out);
             json.writeStartObject();
             for (Map.Entry<String, JsonNode> member : first.properties()) {

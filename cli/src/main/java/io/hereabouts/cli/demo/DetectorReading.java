@@ -1,7 +1,7 @@
 package io.hereabouts.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -15,10 +15,9 @@ import java.util.Optional;
  */
 record DetectorReading(String id, int vehicles, int speed) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     byte[] payload() {
-        return JSON.createObjectNode()
+        return JsonMappers.PLAIN
+                .createObjectNode()
                 .put("id", id)
                 .put("vehicles", vehicles)
                 .put("speed", speed)
@@ -32,7 +31,7 @@ record DetectorReading(String id, int vehicles, int speed) {
      */
     static Optional<DetectorReading> parse(byte[] payload) {
         try {
-            JsonNode node = JSON.readTree(payload);
+            JsonNode node = JsonMappers.PLAIN.readTree(payload);
             return node.hasNonNull("id") && node.hasNonNull("vehicles") && node.hasNonNull("speed")
                     ? Optional.of(new DetectorReading(
                             node.get("id").asText(),

@@ -4,14 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.model.entity.Category;
@@ -21,6 +19,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.javalin.http.Context;
@@ -44,9 +43,8 @@ public final class Request {
 
     public static final int MAX_BODY_BYTES = 2 << 20;
 
-    public static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+    public static final ObjectMapper JSON = JsonMappers.STRICT
+            .rebuild()
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .addModule(new SimpleModule()
                     .addSerializer(Instant.class, ToStringSerializer.instance)

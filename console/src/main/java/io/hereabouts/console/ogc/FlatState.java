@@ -1,15 +1,14 @@
 package io.hereabouts.console.ogc;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.text.Excerpt;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,13 +50,6 @@ final class FlatState {
 
     /** The bound below which a double represents every integer exactly. */
     private static final double MAX_EXACT = 0x1p53;
-
-    /**
-     * The parser for payloads. It does not cache field names, because devices could send any number of different names.
-     */
-    private static final ObjectMapper PAYLOADS = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
 
     private record Value(String label, JsonNode value, Instant time) {}
 
@@ -168,7 +160,7 @@ final class FlatState {
         }
         String text = raw.rawValue().toString();
         try {
-            return PAYLOADS.readTree(text);
+            return JsonMappers.WITH_PAYLOADS.readTree(text);
         } catch (JsonProcessingException e) {
             return TextNode.valueOf(text);
         }

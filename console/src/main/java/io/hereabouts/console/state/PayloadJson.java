@@ -1,17 +1,14 @@
 package io.hereabouts.console.state;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -25,27 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PayloadJson {
 
-    /**
-     * The maximum nesting depth of a JSON payload. A deeper payload is sent as text, because it could exceed the limits
-     * of a client's JSON parser.
-     */
-    private static final int MAX_DEPTH = 64;
-
-    private static final JsonFactory PAYLOADS = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            // Field names are not cached, because devices could send any number of different names.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
-
-    private static final ObjectMapper TREES =
-            new ObjectMapper(PAYLOADS).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
     private PayloadJson() {}
 
     /** Returns a streaming parser with the limits for payloads. */
     public static JsonParser parser(String payload) throws IOException {
-        return PAYLOADS.createParser(payload);
+        return JsonMappers.PAYLOADS.createParser(payload);
     }
 
     /** Parses a payload. Returns a missing node if the payload was omitted or is not JSON. */
@@ -54,7 +35,7 @@ public final class PayloadJson {
         try {
             return bytes == null
                     ? MissingNode.getInstance()
-                    : TREES.readTree(
+                    : JsonMappers.PAYLOADS.readTree(
                             StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
         } catch (IOException e) {
             return MissingNode.getInstance();
@@ -105,7 +86,7 @@ public final class PayloadJson {
     }
 
     private static boolean isJson(String text) {
-        try (JsonParser parser = PAYLOADS.createParser(text)) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(text)) {
             return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
         } catch (IOException e) {
             return false;

@@ -2,10 +2,9 @@ package io.hereabouts.edgeapi;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -37,9 +36,6 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
             .connectTimeout(Duration.ofSeconds(2))
             .build();
 
-    /** The JSON parser for responses. It ignores unknown fields, because the edge may run a newer release. */
-    static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
     /**
      * The HTTP response of an edge.
      *
@@ -68,7 +64,7 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
         <T> T as(TypeReference<T> type) {
             requireOk();
             try {
-                return JSON.readValue(body, type);
+                return JsonMappers.TOLERANT.readValue(body, type);
             } catch (JsonProcessingException e) {
                 throw new HttpStatusException(502, edge.address + " returned a response that is not from an edge");
             }

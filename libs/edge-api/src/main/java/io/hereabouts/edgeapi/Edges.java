@@ -7,6 +7,7 @@ import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.lease.EdgeRegistry;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -250,7 +251,7 @@ public final class Edges {
         counted.values().removeIf(empty -> empty.next() == null);
 
         List<T> items = new ArrayList<>();
-        AnswerBudget budget = AnswerBudget.ofPage(EdgeClient.JSON);
+        AnswerBudget budget = AnswerBudget.ofPage(JsonMappers.TOLERANT);
         for (var edge : counted.entrySet()) {
             Map<String, String> rest = paged(query, paging.after(), paging.limit() - items.size());
             EdgePage<T> part = read.apply(

@@ -2,8 +2,6 @@ package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.entity.EntityId;
@@ -14,6 +12,7 @@ import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
@@ -39,11 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides how the records of the Kafka topics {@code publications} and {@code events} change the tables. Immutable. */
 final class Changes {
-
-    /** Events copy field names from devices. Jackson's cache of names would fail if their hashes collide. */
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
 
     private static final int EXCERPT_LENGTH = 256;
 
@@ -145,7 +139,7 @@ final class Changes {
     private static Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {
         Publication publication = Framing.decode(record.value(), Publication.class);
         byte[] payload = payloadOf(publication);
-        if (!(JSON.readTree(payload) instanceof ObjectNode members)) {
+        if (!(JsonMappers.WITH_PAYLOADS.readTree(payload) instanceof ObjectNode members)) {
             throw new UndecodableException("the event is not a JSON object");
         }
         RecordedEvent event = new RecordedEvent(

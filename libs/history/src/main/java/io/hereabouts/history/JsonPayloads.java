@@ -2,11 +2,10 @@ package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.OptionalDouble;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes payloads in JSON, and reads their numbers. Each method takes time linear in the payload. Stateless. */
 final class JsonPayloads {
 
-    private static final int MAX_DEPTH = 64;
     private static final String FIRST_CHARACTERS = "{[\"-0123456789tfn \t\r\n";
 
     /** Larger numbers are ignored, because weighted sums could overflow. Devices send them to mean "no value". */
@@ -23,13 +21,6 @@ final class JsonPayloads {
 
     /** The length of the longest exponent that PostgreSQL's type numeric always accepts, as in {@code e-999}. */
     private static final int MAX_EXPONENT_LENGTH = 5;
-
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            // Field names are not cached, because devices could send any number of different names.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
 
     private JsonPayloads() {}
 
@@ -51,7 +42,7 @@ final class JsonPayloads {
             return null;
         }
         boolean checksText = mustBeStorable && text.contains("\\u");
-        try (JsonParser parser = JSON.createParser(text)) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(text)) {
             do {
                 JsonToken token = parser.nextToken();
                 if (token == null
@@ -89,7 +80,7 @@ final class JsonPayloads {
      * @param onNumberAsText is called if the field is a string that contains a number, such as {@code "400"}
      */
     static OptionalDouble numberOf(String json, String field, Runnable onNumberAsText) {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(json)) {
             parser.nextToken();
             if (!(field.equals(".") || moveTo(parser, field))) {
                 return OptionalDouble.empty();
@@ -115,7 +106,7 @@ final class JsonPayloads {
      * that it contains, but each of them as a whole. Any other payload replaces everything.
      */
     static boolean replaces(String json, String field) {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT || field.equals(".")) {
                 return true;
             }

@@ -1,9 +1,9 @@
 package io.hereabouts.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ public final class RulesSchema {
 
     private static ObjectNode read(Class<?> owner, String name) {
         try (InputStream in = owner.getResourceAsStream(name)) {
-            return (ObjectNode) new JsonMapper().readTree(in);
+            return (ObjectNode) JsonMappers.PLAIN.readTree(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

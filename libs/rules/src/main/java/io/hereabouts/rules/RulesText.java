@@ -2,11 +2,11 @@ package io.hereabouts.rules;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.Collections;
@@ -38,7 +38,6 @@ public final class RulesText {
     private static final String PUBLISH = "publish";
 
     private static final int MAX_LINE = 120;
-    private static final JsonMapper JSON = new JsonMapper();
 
     /** A member of a mapping, or an element of a sequence. An element begins with its value. */
     private record Entry(Node first, Node value) {}
@@ -58,12 +57,12 @@ public final class RulesText {
      */
     public static RulesText of(String text) throws InvalidDocumentException {
         if (text.isEmpty()) {
-            return new RulesText(text, JSON.createObjectNode());
+            return new RulesText(text, JsonMappers.PLAIN.createObjectNode());
         }
         String yaml = DocumentLimits.checked(text);
         try {
-            return new RulesText(
-                    yaml, (ObjectNode) JSON.readTree(StrictObject.readYaml(yaml, "keys", StrictObject::json)));
+            return new RulesText(yaml, (ObjectNode)
+                    JsonMappers.PLAIN.readTree(StrictObject.readYaml(yaml, "keys", StrictObject::json)));
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
@@ -95,7 +94,12 @@ public final class RulesText {
         return edit(
                 key,
                 name,
-                key.equals(PUBLISH) ? JSON.createObjectNode().put("topic", name).setAll(rule) : rule);
+                key.equals(PUBLISH)
+                        ? JsonMappers.PLAIN
+                                .createObjectNode()
+                                .put("topic", name)
+                                .setAll(rule)
+                        : rule);
     }
 
     /** Returns the text without a rule. */
@@ -119,10 +123,11 @@ public final class RulesText {
 
     private JsonNode editedRules(String key, String name, @Nullable JsonNode rule) {
         if (!key.equals(PUBLISH)) {
-            ObjectNode rules = tree.get(key) instanceof ObjectNode old ? old.deepCopy() : JSON.createObjectNode();
+            ObjectNode rules =
+                    tree.get(key) instanceof ObjectNode old ? old.deepCopy() : JsonMappers.PLAIN.createObjectNode();
             return rule == null ? rules.without(name) : rules.set(name, rule);
         }
-        ArrayNode rules = tree.get(key) instanceof ArrayNode old ? old.deepCopy() : JSON.createArrayNode();
+        ArrayNode rules = tree.get(key) instanceof ArrayNode old ? old.deepCopy() : JsonMappers.PLAIN.createArrayNode();
         int index = indexOf(key, name);
         if (index >= 0) {
             rules.remove(index);
@@ -275,7 +280,7 @@ public final class RulesText {
         options.setWidth(Integer.MAX_VALUE);
         options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
         String list = new Yaml(options)
-                .dump(Collections.singletonList(JSON.convertValue(value, Object.class)))
+                .dump(Collections.singletonList(JsonMappers.PLAIN.convertValue(value, Object.class)))
                 .strip();
         return list.substring(1, list.length() - 1);
     }

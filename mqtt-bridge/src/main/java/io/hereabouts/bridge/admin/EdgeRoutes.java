@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.admin;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.RuleProblems;
 import io.hereabouts.bridge.devices.UnrecognizedMessages;
@@ -28,6 +27,7 @@ import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Route;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.security.AccessControl;
 import io.hereabouts.security.Audit;
@@ -52,7 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class EdgeRoutes {
 
     private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Set<String> OF_PUBLICATION = Set.of("topic", "entity", "location", "geofence", "payload");
 
@@ -205,7 +204,7 @@ public final class EdgeRoutes {
     private EdgePage<Unrecognized> unrecognized(Caller caller) {
         caller.require(Permission.ADMINISTER);
         List<Unrecognized> all = unrecognized.list();
-        return new EdgePage<>(all.size(), AnswerBudget.ofPage(JSON).take(all.stream()), null);
+        return new EdgePage<>(all.size(), AnswerBudget.ofPage(JsonMappers.PLAIN).take(all.stream()), null);
     }
 
     private Diagnosis client(Caller caller, Map<String, String> query) {

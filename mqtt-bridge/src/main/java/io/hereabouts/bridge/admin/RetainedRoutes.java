@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.admin;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.delivery.Expiry;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
@@ -11,6 +10,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator.Caller;
@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class RetainedRoutes {
 
     private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Publishing publishing;
@@ -79,7 +78,7 @@ public final class RetainedRoutes {
         var keys = publishing.retained().retainedKeys().tailSet(RetainedKey.before(firstTopic)).stream()
                 .filter(key -> filter.matches(key.topic())
                         && (entity.isEmpty() || key.entity().equals(entity)));
-        return paging.page(keys, key -> key.topic() + "\0" + key.entity(), describe, JSON);
+        return paging.page(keys, key -> key.topic() + "\0" + key.entity(), describe, JsonMappers.PLAIN);
     }
 
     /** Returns empty if the message has just been cleared. */

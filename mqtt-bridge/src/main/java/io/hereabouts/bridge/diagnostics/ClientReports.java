@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.diagnostics;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.outbox.Outboxes;
@@ -23,6 +22,7 @@ import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.runtime.session.SubscriptionCodec;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,6 @@ public final class ClientReports {
 
     private static final int SLICE = 100;
     private static final long MAX_REPORTED_SUBSCRIPTION_BYTES = 1 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final EdgeLoop loop;
     private final Devices devices;
@@ -122,7 +121,8 @@ public final class ClientReports {
                         .toList(),
                 this::info);
         return EdgePage.of(
-                found.size(), paging.page(candidates.stream(), each -> sortKey(edge, each.id()), each -> each, JSON));
+                found.size(),
+                paging.page(candidates.stream(), each -> sortKey(edge, each.id()), each -> each, JsonMappers.PLAIN));
     }
 
     /**
@@ -146,7 +146,7 @@ public final class ClientReports {
                         candidates,
                         each -> sortKey(edge, each.subscription().client()),
                         each -> info(each, disclosure),
-                        JSON));
+                        JsonMappers.PLAIN));
     }
 
     /** Returns a key that sorts by edge and then by client id. A space sorts before every character of an edge id. */

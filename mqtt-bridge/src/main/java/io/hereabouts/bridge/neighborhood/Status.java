@@ -3,11 +3,11 @@ package io.hereabouts.bridge.neighborhood;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -29,8 +29,6 @@ record Status(
         List<String> missing,
         String reason,
         String warning) {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public Status {
         missing = List.copyOf(missing);
@@ -54,7 +52,7 @@ record Status(
     /** Encodes the whole status as JSON in UTF-8. */
     byte[] json() {
         try {
-            return JSON.writeValueAsBytes(this);
+            return JsonMappers.PLAIN.writeValueAsBytes(this);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("text and numbers are JSON", e);
         }
@@ -62,7 +60,8 @@ record Status(
 
     /** Encodes only {@code neighborhood}, {@code state} and any {@code warning}, as JSON in UTF-8. */
     byte[] stateJson() {
-        ObjectNode json = JSON.createObjectNode()
+        ObjectNode json = JsonMappers.PLAIN
+                .createObjectNode()
                 .put("neighborhood", neighborhood.value())
                 .put("state", getState());
         return (warning.isEmpty() ? json : json.put("warning", warning))

@@ -1,7 +1,6 @@
 package io.hereabouts.perf.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -11,6 +10,7 @@ import io.hereabouts.perf.harness.Measurement;
 import io.hereabouts.perf.harness.MeasurementException;
 import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.testkit.city.SeededCity;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.EventOracle;
@@ -39,7 +39,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class FleetRules implements AutoCloseable {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> CHECKED_RULES = List.of("center", "north");
     private static final String ALL_TIMES = "from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z";
     private static final String FIX = "fix";
@@ -127,7 +126,7 @@ final class FleetRules implements AutoCloseable {
 
     private void receive(Mqtt5Publish event) {
         try {
-            delivered.add(Fact.ofEvent(JSON.readTree(event.getPayloadAsBytes())));
+            delivered.add(Fact.ofEvent(JsonMappers.PLAIN.readTree(event.getPayloadAsBytes())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -190,7 +189,7 @@ final class FleetRules implements AutoCloseable {
             if (response.statusCode() != 200) {
                 throw new IOException("GET " + request + " has failed: " + response.body());
             }
-            JsonNode page = JSON.readTree(response.body());
+            JsonNode page = JsonMappers.PLAIN.readTree(response.body());
             page.path(member).forEach(items::add);
             if (!page.hasNonNull("next")) {
                 return items;

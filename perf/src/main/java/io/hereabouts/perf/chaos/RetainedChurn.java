@@ -2,7 +2,6 @@ package io.hereabouts.perf.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishBuilder;
 import com.sun.net.httpserver.HttpExchange;
@@ -16,6 +15,7 @@ import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Http;
@@ -42,8 +42,6 @@ import org.apache.kafka.common.KafkaException;
  * constant, so a process or a Kafka topic that keeps the ended ones grows. Only one thread may call the methods.
  */
 final class RetainedChurn implements AutoCloseable {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The prefix of all topic names, and of the entity ids of the feed's items. */
     private static final String PREFIX = "town/";
@@ -225,7 +223,8 @@ final class RetainedChurn implements AutoCloseable {
 
     private Set<String> itemsInState() throws IOException, InterruptedException {
         Set<String> ids = new HashSet<>();
-        JSON.readTree(console.get("/api/state?limit=1000&prefix=" + ITEM).body())
+        JsonMappers.PLAIN
+                .readTree(console.get("/api/state?limit=1000&prefix=" + ITEM).body())
                 .path("features")
                 .forEach(feature -> ids.add(feature.path("id").asText()));
         return ids;

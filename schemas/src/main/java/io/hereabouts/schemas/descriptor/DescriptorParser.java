@@ -1,6 +1,5 @@
 package io.hereabouts.schemas.descriptor;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -18,6 +17,7 @@ import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Relation;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.expression.EntityFilter;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -46,16 +46,13 @@ public final class DescriptorParser {
 
     public DescriptorParser(DescriptorLimits limits) {
         this.limits = limits;
-        this.json = JsonMapper.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION)
-                .build();
-        json.getFactory()
-                .setStreamReadConstraints(StreamReadConstraints.builder()
+        this.json = JsonMappers.untrusted(StreamReadConstraints.builder()
                         .maxNestingDepth(limits.maxDepth() * 2 + 16)
                         .maxNumberLength(100)
-                        .build());
+                        .build())
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .build();
     }
 
     /**

@@ -3,17 +3,13 @@ package io.hereabouts.schemas.expression;
 import static io.hereabouts.schemas.expression.Language.MAX_SIZE;
 import static io.hereabouts.schemas.expression.Language.MAX_VALUES;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,20 +36,8 @@ final class Variables implements CelVariableResolver {
         return types;
     }
 
-    private static final int MAX_DEPTH = 64;
-
     /** Reading is not metered, because the size of the whole payload is limited. */
     private static final JsonValues VALUES = new JsonValues(characters -> {});
-
-    private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .build())
-                    // Clients choose the field names, so Jackson must not keep them in its shared table.
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
 
     private final String topic;
     private final String entity;
@@ -146,8 +130,9 @@ final class Variables implements CelVariableResolver {
         try {
             // Jackson allocates a buffer of 8 KiB for each stream, but not for a small array.
             JsonNode root = payload.hasArray()
-                    ? JSON.readTree(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining())
-                    : JSON.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
+                    ? JsonMappers.PAYLOADS.readTree(
+                            payload.array(), payload.arrayOffset() + payload.position(), payload.remaining())
+                    : JsonMappers.PAYLOADS.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
             tree = root;
             payloadValues = countValues(root);
             return root.isMissingNode() || payloadValues > MAX_VALUES

@@ -1,11 +1,7 @@
 package io.hereabouts.schemas.geometry;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.GeometryRules;
@@ -14,6 +10,7 @@ import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,10 +56,6 @@ public final class GeofenceCodec {
 
     private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final GeometryFactory FACTORY = new GeometryFactory();
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
 
     /**
      * A client's report of its own location.
@@ -267,7 +260,7 @@ public final class GeofenceCodec {
 
     private static JsonNode json(String text) {
         try {
-            return JSON.readTree(text);
+            return JsonMappers.STRICT.readTree(text);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
                     "malformed JSON"

@@ -2,16 +2,15 @@ package io.hereabouts.schemas.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
@@ -28,13 +27,6 @@ import java.util.OptionalLong;
 public record Reading(Publication publication, long time, boolean hasDeviceTime, boolean isLive) {
 
     private static final HashFunction HASH = Hashing.farmHashFingerprint64();
-
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(64).build())
-            // Devices choose the field names, so Jackson must not keep them in its shared table.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
 
     /**
      * Determines the time of a publication.
@@ -96,7 +88,7 @@ public record Reading(Publication publication, long time, boolean hasDeviceTime,
         byte[] bytes = new byte[payload.remaining()];
         payload.duplicate().get(bytes);
         if (bytes.length > 0 && (bytes[0] == '{' || bytes[0] == '[')) {
-            try (JsonParser json = JSON.createParser(bytes)) {
+            try (JsonParser json = JsonMappers.PAYLOADS.createParser(bytes)) {
                 long hash = hashOf(json.nextToken(), json);
                 if (json.nextToken() == null) {
                     return hash;

@@ -2,8 +2,8 @@ package io.hereabouts.schemas.record;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.model.entity.EntityProperties;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,14 +20,12 @@ public final class JsonProperties {
     /** Without this limit, a list of numbers such as {@code 1e308} would grow fifty-fold. */
     private static final int MAX_ZEROS = 30;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private JsonProperties() {}
 
     /** Returns the properties as a JSON object of strings, sorted by name. */
     public static String write(EntityProperties properties) {
         try {
-            return JSON.writeValueAsString(properties.sorted());
+            return JsonMappers.PLAIN.writeValueAsString(properties.sorted());
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("texts are JSON", e);
         }
@@ -40,7 +38,7 @@ public final class JsonProperties {
      */
     public static EntityProperties read(String json) {
         try {
-            return new EntityProperties(texts(JSON.readTree(json)));
+            return new EntityProperties(texts(JsonMappers.PLAIN.readTree(json)));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("properties are not JSON: " + e.getOriginalMessage(), e);
         }

@@ -2,13 +2,12 @@ package io.hereabouts.schemas.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,13 +27,6 @@ final class ObjectValue {
 
     /** The size of the largest object that is read, which is also the largest that an expression can read. */
     private static final int MAX_BYTES = 64 << 10;
-
-    static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(64).build())
-            // Devices choose the field names, so Jackson must not keep them in its shared table.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
 
     /**
      * A top-level field.
@@ -94,7 +86,7 @@ final class ObjectValue {
 
     /** Reads the fields, and returns whether nothing follows the object. */
     private boolean read(String text) throws IOException {
-        try (JsonParser parser = JSON.createParser(text)) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(text)) {
             parser.nextToken();
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;

@@ -3,9 +3,7 @@ package io.hereabouts.schemas.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +11,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import io.hereabouts.schemas.expression.StateNumber;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.state.ObjectValue.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class ValuesInput {
 
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
-    private static final ObjectMapper TREES =
-            new ObjectMapper(ObjectValue.JSON).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private final List<StatePayload> payloads;
     private final String entity;
@@ -181,7 +178,7 @@ public final class ValuesInput {
 
     private static JsonNode parse(@Nullable String json) {
         try {
-            return json == null ? MissingNode.getInstance() : TREES.readTree(json);
+            return json == null ? MissingNode.getInstance() : JsonMappers.PAYLOADS.readTree(json);
         } catch (JsonProcessingException e) {
             return MissingNode.getInstance();
         }

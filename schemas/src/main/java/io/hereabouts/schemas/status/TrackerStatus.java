@@ -2,8 +2,8 @@ package io.hereabouts.schemas.status;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -43,8 +43,6 @@ public record TrackerStatus(
     private static final int HASH_CHARACTERS = 5;
     private static final String OMITTED = "has a problem, whose description appears when fewer rules have problems";
 
-    private static final JsonMapper JSON = new JsonMapper();
-
     /** Returns problems in the form of {@link #problems}. */
     public static Map<String, String> byHash(List<RuleProblem> problems) {
         Map<String, String> texts = new LinkedHashMap<>();
@@ -77,7 +75,7 @@ public record TrackerStatus(
     /** Returns empty for metadata that is not a status, such as the empty metadata after a reset of the offsets. */
     private static Optional<TrackerStatus> parse(String metadata) {
         try {
-            return Optional.of(JSON.readTree(metadata))
+            return Optional.of(JsonMappers.PLAIN.readTree(metadata))
                     .filter(JsonNode::isObject)
                     .map(json -> new TrackerStatus(
                             json.path("name").asText(),
@@ -111,7 +109,7 @@ public record TrackerStatus(
      * its rules. The rules whose text does not fit share a general text, so no problem is left out.
      */
     public String toMetadata() {
-        ObjectNode json = JSON.createObjectNode().put("name", name).put("version", version);
+        ObjectNode json = JsonMappers.PLAIN.createObjectNode().put("name", name).put("version", version);
         refusal.ifPresent(text -> json.put("refusal", brief(text, MAX_CHARACTERS)));
         full.ifPresent(text -> json.put("full", brief(text, MAX_CHARACTERS)));
         Map<String, String> hashesByText = new LinkedHashMap<>();
@@ -129,7 +127,7 @@ public record TrackerStatus(
 
     /** Returns an upper bound of the bytes that a member with this name and an empty text adds to an object. */
     private static int bytesOfMember(String name) {
-        return bytesOf(JSON.createObjectNode().put(name, ""));
+        return bytesOf(JsonMappers.PLAIN.createObjectNode().put(name, ""));
     }
 
     private static int bytesOf(JsonNode json) {

@@ -1,9 +1,9 @@
 package io.hereabouts.tracker.store;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.kafka.TransactionInspector;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.time.TrackerGroups;
@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalState implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PROCESS_FILE = "kafka-streams-process-metadata";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
@@ -61,7 +60,8 @@ public final class LocalState implements AutoCloseable {
     public boolean discardUnusableProcessId(TopicCatalogue topics) throws InterruptedException {
         Path file = directory(topics).resolve(PROCESS_FILE);
         try {
-            String process = JSON.readTree(file.toFile()).path("processId").asText();
+            String process =
+                    JsonMappers.PLAIN.readTree(file.toFile()).path("processId").asText();
             for (int thread = 1; thread <= threads; thread++) {
                 if (transactions.isUnusable(topics.trackerGroup() + "-" + process + "-" + thread)) {
                     return Files.deleteIfExists(file);
@@ -83,7 +83,7 @@ public final class LocalState implements AutoCloseable {
                             partition.partition(),
                             end.offset(),
                             end.leaderEpoch().orElse(-1))));
-            JSON.writeValue(endsFile(topics).toFile(), ends);
+            JsonMappers.PLAIN.writeValue(endsFile(topics).toFile(), ends);
         } catch (IOException | ExecutionException | TimeoutException e) {
             LOG.debug("Cannot save the end offsets of the changelog", e);
         } catch (InterruptedException e) {
@@ -101,7 +101,7 @@ public final class LocalState implements AutoCloseable {
             Map<TopicPartition, ListOffsetsResultInfo> ends =
                     groups.changelogEnds(topics).get();
             reader.assign(ends.keySet());
-            for (End saved : JSON.readValue(file.toFile(), End[].class)) {
+            for (End saved : JsonMappers.PLAIN.readValue(file.toFile(), End[].class)) {
                 TopicPartition partition =
                         new TopicPartition(topics.trackerChangelog().name(), saved.partition());
                 ListOffsetsResultInfo end = ends.get(partition);

@@ -1,8 +1,6 @@
 package io.hereabouts.tracker.webhook;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookSigningException;
@@ -12,6 +10,7 @@ import io.hereabouts.rules.webhook.WebhookRule;
 import io.hereabouts.rules.webhook.WebhookUrl;
 import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -58,11 +57,6 @@ final class Requests implements AutoCloseable {
 
     /** The limit on the headers of an answer, and also on the part of its body that is read and discarded. */
     private static final int MAX_ANSWER_BYTES = 64 << 10;
-
-    /** Events copy field names from devices. Jackson's cache of names would fail if their hashes collide. */
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
 
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(/* selectors= */ 1));
     private final Secrets secrets;
@@ -138,7 +132,7 @@ final class Requests implements AutoCloseable {
             return event.json();
         }
         BodyTemplate template = rule.body().get();
-        ObjectNode members = JSON.readValue(event.json(), ObjectNode.class);
+        ObjectNode members = JsonMappers.WITH_PAYLOADS.readValue(event.json(), ObjectNode.class);
         if (!template.usesWording()) {
             return template.render(members);
         }

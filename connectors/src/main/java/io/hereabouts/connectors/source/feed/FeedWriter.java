@@ -1,8 +1,5 @@
 package io.hereabouts.connectors.source.feed;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.Maps;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedItem;
@@ -24,6 +21,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -63,10 +61,6 @@ import org.slf4j.LoggerFactory;
 final class FeedWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FeedWriter.class);
-
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
 
     private static final long NOT_OWNER = Long.MAX_VALUE;
 
@@ -111,7 +105,8 @@ final class FeedWriter implements AutoCloseable {
         }
         try {
             RetainedKey item = RetainedKey.parse(key[1].getBytes(StandardCharsets.UTF_8));
-            published.put(item, record.value() == null ? null : JSON.readValue(record.value(), Entry.class));
+            published.put(
+                    item, record.value() == null ? null : JsonMappers.TOLERANT.readValue(record.value(), Entry.class));
         } catch (UndecodableException | IOException e) {
             LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
         }
@@ -231,7 +226,8 @@ final class FeedWriter implements AutoCloseable {
         List<Future<?>> writes = new ArrayList<>();
         for (Map.Entry<RetainedKey, @Nullable Entry> each : entries.entrySet()) {
             String key = id + '\0' + new String(each.getKey().bytes(), StandardCharsets.UTF_8);
-            writes.add(send(key, each.getValue() == null ? null : JSON.writeValueAsBytes(each.getValue())));
+            writes.add(send(
+                    key, each.getValue() == null ? null : JsonMappers.TOLERANT.writeValueAsBytes(each.getValue())));
         }
         for (Future<?> write : writes) {
             write.get();

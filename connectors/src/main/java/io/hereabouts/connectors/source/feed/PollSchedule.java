@@ -1,8 +1,8 @@
 package io.hereabouts.connectors.source.feed;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -14,7 +14,6 @@ final class PollSchedule {
 
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
     private static final Duration MAX_TTL = Duration.ofDays(1);
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final Duration every;
     private Duration ttl = Duration.ZERO;
@@ -32,7 +31,7 @@ final class PollSchedule {
     void onAnswer(byte[] answer) {
         Long seconds = null;
         boolean isGbfs = false;
-        try (JsonParser json = JSON.createParser(answer)) {
+        try (JsonParser json = JsonMappers.PLAIN.createParser(answer)) {
             boolean isObject = json.nextToken() == JsonToken.START_OBJECT;
             while (isObject && !(isGbfs && seconds != null) && json.nextToken() == JsonToken.FIELD_NAME) {
                 String name = json.currentName();

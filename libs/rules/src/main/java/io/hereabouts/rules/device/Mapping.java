@@ -1,7 +1,6 @@
 package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -17,6 +16,7 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.expression.DeviceExpression;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -51,8 +51,6 @@ public final class Mapping {
 
     private static final String NO_ENTITY =
             "cannot name an entity, expected WKT, GeoJSON, CIRCLE, ENVELOPE or AROUND (meters)";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final MappingLimits limits;
     private final PayloadFormat format;
@@ -402,7 +400,7 @@ public final class Mapping {
         Map<String, String> missingFields = new LinkedHashMap<>(0);
         LimitedBytes payload = new LimitedBytes(MAX_PAYLOAD_BYTES - evaluation.addedBytes);
         try {
-            JSON.writeValue(payload, payload(evaluation, missingFields));
+            JsonMappers.PLAIN.writeValue(payload, payload(evaluation, missingFields));
         } catch (IOException e) {
             problems.add(new Problem(
                     index, "payload", "has more than " + MAX_PAYLOAD_BYTES + " bytes as JSON", 1, metadata.entity()));
@@ -428,13 +426,13 @@ public final class Mapping {
                 return allFields.json(evaluation);
             } catch (MissingValueException e) {
                 missing.put("*", e.reason());
-                return JSON.createObjectNode();
+                return JsonMappers.PLAIN.createObjectNode();
             }
         }
         if (fields == null) {
             return each == null ? evaluation.payload() : evaluation.item;
         }
-        ObjectNode object = JSON.createObjectNode();
+        ObjectNode object = JsonMappers.PLAIN.createObjectNode();
         fields.forEach((name, value) -> {
             try {
                 object.set(name, value.json(evaluation));

@@ -4,17 +4,19 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.TSFBuilder;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORConstants;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.UnsupportedEncodingException;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The key {@code format} of a mapping, which decodes a payload into JSON. Implementations are immutable. */
 interface PayloadFormat {
 
-    int MAX_DEPTH = 64;
+    int MAX_DEPTH = JsonMappers.MAX_PAYLOAD_DEPTH;
 
     /**
      * Decodes a payload. JSON and CBOR ignore the bytes after the first value, such as the NUL that ends a string of C,
@@ -47,9 +49,13 @@ interface PayloadFormat {
     }
 
     static PayloadFormat named(String name, int maxTokens) {
+        StreamReadConstraints limits = StreamReadConstraints.builder()
+                .maxNestingDepth(MAX_DEPTH)
+                .maxTokenCount(maxTokens)
+                .build();
         return switch (name) {
-            case "json" -> ofJackson("JSON", JsonFactory.builder(), maxTokens);
-            case "cbor" -> ofJackson("CBOR", CBORFactory.builder(), maxTokens);
+            case "json" -> ofJackson("JSON", JsonMappers.untrusted(limits), maxTokens);
+            case "cbor" -> ofJackson("CBOR", untrustedCbor(limits), maxTokens);
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
             case "senml" -> new SenmlFormat(named("json", maxTokens), named("cbor", maxTokens));
             default ->
@@ -58,17 +64,18 @@ interface PayloadFormat {
         };
     }
 
-    private static PayloadFormat ofJackson(String name, TSFBuilder<?, ?> builder, int maxTokens) {
-        JsonFactory factory = builder.streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(MAX_DEPTH)
-                        .maxTokenCount(maxTokens)
-                        .build())
-                // Clients choose the field names, so Jackson must not keep them in its shared table.
+    /** The counterpart of {@link JsonMappers#untrusted} for CBOR. */
+    private static CBORMapper.Builder untrustedCbor(StreamReadConstraints limits) {
+        return CBORMapper.builder(CBORFactory.builder()
+                .streamReadConstraints(limits)
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                .build();
+                .build());
+    }
+
+    private static PayloadFormat ofJackson(String name, MapperBuilder<?, ?> builder, int maxTokens) {
         // Stripping the zeros of a long decimal fraction takes quadratic time.
-        ObjectMapper mapper =
-                new ObjectMapper(factory).configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+        ObjectMapper mapper = builder.disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .build();
         return payload -> {
             try (JsonParser parser = mapper.createParser(payload)) {
                 JsonNode tree = mapper.readTree(parser instanceof CBORParser cbor ? withoutReferences(cbor) : parser);

@@ -1,6 +1,5 @@
 package io.hereabouts.rules.guess;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,6 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.TableSample;
 import java.time.Instant;
@@ -42,13 +42,10 @@ record Example(
     private static final int MAX_VALUE_LENGTH = 256;
 
     /** The limits bound the total length of a payload's JSON Pointers. Decimals keep their digits. */
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNameLength(100)
-                            .maxNestingDepth(10)
-                            .maxTokenCount(2_000)
-                            .build())
+    private static final JsonMapper JSON = JsonMappers.untrusted(StreamReadConstraints.builder()
+                    .maxNameLength(100)
+                    .maxNestingDepth(10)
+                    .maxTokenCount(2_000)
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)

@@ -1,11 +1,11 @@
 package io.hereabouts.rules.guess;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.edgeapi.Unrecognized;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.Names;
 import java.util.LinkedHashMap;
@@ -34,11 +34,10 @@ record ListGuess(Example example, String each, boolean isKeyed, Example item) {
             Pattern.compile("(?!(as|break|const|continue|else|false|for|function|if|import|in|let|loop|namespace|null"
                     + "|package|return|true|var|void|while)$)[A-Za-z]\\w*");
 
-    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(64).build())
-            .build());
+    private static final JsonMapper JSON = JsonMappers.PAYLOADS
+            .rebuild()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     /** @param values the number of values in the list, at any depth */
     private record Found(String pointer, JsonNode list, long values) {}

@@ -1,6 +1,6 @@
 package io.hereabouts.rules.store;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -15,12 +15,11 @@ import org.apache.kafka.common.header.Headers;
 final class WebhooksHeader {
 
     private static final String NAME = "webhooks";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private WebhooksHeader() {}
 
     static void write(Headers headers, Map<String, Long> addedAt) {
-        headers.add(NAME, JSON.valueToTree(addedAt).toString().getBytes(StandardCharsets.UTF_8));
+        headers.add(NAME, JsonMappers.PLAIN.valueToTree(addedAt).toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the times in the header, or none if the header is absent or malformed. */
@@ -31,7 +30,9 @@ final class WebhooksHeader {
         }
         try {
             Map<String, Long> addedAt = new HashMap<>();
-            JSON.readTree(header.value()).forEachEntry((name, time) -> addedAt.put(name, Math.max(0, time.asLong())));
+            JsonMappers.PLAIN
+                    .readTree(header.value())
+                    .forEachEntry((name, time) -> addedAt.put(name, Math.max(0, time.asLong())));
             return Map.copyOf(addedAt);
         } catch (IOException e) {
             return Map.of();

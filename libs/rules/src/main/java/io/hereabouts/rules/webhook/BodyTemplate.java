@@ -1,9 +1,7 @@
 package io.hereabouts.rules.webhook;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -11,6 +9,7 @@ import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import com.samskivert.mustache.Template;
 import io.hereabouts.model.text.Spelling;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.Writer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +39,6 @@ public final class BodyTemplate {
     /** The maximum number of characters that all Mustache texts of a template produce together. */
     static final int MAX_RENDERED_CHARACTERS = 262_144;
 
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");
 
     /** JMustache compiles such a name, but fails when it renders it. */
@@ -95,7 +93,10 @@ public final class BodyTemplate {
                     "has " + text.length() + " characters, expected at most " + MAX_CHARACTERS);
         }
         try {
-            return new BodyTemplate(JSON_OBJECT.matcher(text).lookingAt() ? JSON.readTree(text) : new TextNode(text));
+            return new BodyTemplate(
+                    JSON_OBJECT.matcher(text).lookingAt()
+                            ? JsonMappers.SINGLE_VALUE.readTree(text)
+                            : new TextNode(text));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
                     "is malformed JSON; a tag such as {{entity}} must be inside a string: " + e.getOriginalMessage(),
@@ -142,12 +143,12 @@ public final class BodyTemplate {
 
     private JsonNode fill(JsonNode node, JsonNode event, BoundedWriter out) {
         if (node.isObject()) {
-            ObjectNode filled = JSON.createObjectNode();
+            ObjectNode filled = JsonMappers.SINGLE_VALUE.createObjectNode();
             node.forEachEntry((name, value) -> filled.set(name, fill(value, event, out)));
             return filled;
         }
         if (node.isArray()) {
-            ArrayNode filled = JSON.createArrayNode();
+            ArrayNode filled = JsonMappers.SINGLE_VALUE.createArrayNode();
             node.forEach(element -> filled.add(fill(element, event, out)));
             return filled;
         }

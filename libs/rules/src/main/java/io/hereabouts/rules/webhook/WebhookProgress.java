@@ -1,8 +1,7 @@
 package io.hereabouts.rules.webhook;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,6 @@ public record WebhookProgress(
     /** Keeps the metadata of an offset well below the 4,096 bytes that Kafka allows by default. */
     private static final int MAX_ERROR_CHARACTERS = 500;
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
     public WebhookProgress {
         if (error != null && error.length() > MAX_ERROR_CHARACTERS) {
             error = error.substring(0, MAX_ERROR_CHARACTERS);
@@ -45,14 +41,14 @@ public record WebhookProgress(
     /** Reads the metadata of an offset. An offset that an operator has reset has none, which gives {@link #NONE}. */
     public static WebhookProgress fromMetadata(String metadata) {
         try {
-            return JSON.readValue(metadata, WebhookProgress.class);
+            return JsonMappers.TOLERANT.readValue(metadata, WebhookProgress.class);
         } catch (JsonProcessingException e) {
             return NONE;
         }
     }
 
     public String toMetadata() {
-        return JSON.valueToTree(this).toString();
+        return JsonMappers.TOLERANT.valueToTree(this).toString();
     }
 
     public WebhookProgress afterDelivery(long now) {

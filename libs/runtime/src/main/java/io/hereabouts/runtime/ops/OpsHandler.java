@@ -2,7 +2,6 @@ package io.hereabouts.runtime.ops;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +10,7 @@ import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.runtime.ops.PublicApi.Answer;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,7 +47,6 @@ final class OpsHandler extends Handler.Abstract {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     private static final String JSON = "application/json";
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Pattern LOCAL_OR_LITERAL = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-f:]+])(:\\d+)?");
 
     private final SharedAnswer metrics;
@@ -175,7 +174,7 @@ final class OpsHandler extends Handler.Abstract {
                                     .getHostAddress()));
             return answer == null
                     ? new Answer(204, TEXT, "")
-                    : new Answer(200, JSON, new String(AnswerBudget.write(MAPPER, answer), UTF_8) + "\n");
+                    : new Answer(200, JSON, new String(AnswerBudget.write(JsonMappers.PLAIN, answer), UTF_8) + "\n");
         } catch (HttpStatusException e) {
             return new Answer(e.status(), TEXT, e.getMessage() + "\n");
         } catch (IllegalArgumentException e) {

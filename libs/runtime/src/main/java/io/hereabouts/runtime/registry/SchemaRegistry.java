@@ -1,10 +1,10 @@
 package io.hereabouts.runtime.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.PublicApi;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.SchemaIds;
 import java.io.IOException;
@@ -26,7 +26,6 @@ import org.apache.avro.Schema;
 public final class SchemaRegistry {
 
     private static final String PATH = "/registry";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<Integer, Schema> schemas = SchemaIds.all();
     private final String topicPrefix;
@@ -61,7 +60,8 @@ public final class SchemaRegistry {
             status = e.code < 1_000 ? e.code : e.code / 100;
             answer = Map.of("error_code", e.code, "message", String.valueOf(e.getMessage()));
         }
-        return new PublicApi.Answer(status, "application/vnd.schemaregistry.v1+json", JSON.writeValueAsString(answer));
+        return new PublicApi.Answer(
+                status, "application/vnd.schemaregistry.v1+json", JsonMappers.PLAIN.writeValueAsString(answer));
     }
 
     private Object answer(String method, String path, byte[] body) throws IOException {
@@ -80,7 +80,7 @@ public final class SchemaRegistry {
             case "" -> Map.of();
             case "/schemas/types" -> List.of("AVRO");
             case "/schemas/ids/*" -> Map.of("schema", text(id(at[3])));
-            case "/schemas/ids/*/schema" -> JSON.readTree(text(id(at[3])));
+            case "/schemas/ids/*/schema" -> JsonMappers.PLAIN.readTree(text(id(at[3])));
             case "/schemas/ids/*/subjects" ->
                 subjectsOf(id(at[3])).map(Subject::name).toList();
             case "/schemas/ids/*/versions" -> {
@@ -93,7 +93,7 @@ public final class SchemaRegistry {
             case "/subjects/*/versions" ->
                 subject(at[2]).ids().stream().map(Subject::versionOf).toList();
             case "/subjects/*/versions/*" -> describe(at[2], id(subject(at[2]), at[4]));
-            case "/subjects/*/versions/*/schema" -> JSON.readTree(text(id(subject(at[2]), at[4])));
+            case "/subjects/*/versions/*/schema" -> JsonMappers.PLAIN.readTree(text(id(subject(at[2]), at[4])));
             case "/config" -> Map.of("compatibilityLevel", "NONE");
             case "/config/*" ->
                 Map.of("compatibilityLevel", subject(at[2]).types().size() == 1 ? "FULL" : "NONE");
@@ -130,7 +130,7 @@ public final class SchemaRegistry {
         }
         JsonNode request;
         try {
-            request = JSON.readTree(body);
+            request = JsonMappers.PLAIN.readTree(body);
         } catch (IOException e) {
             throw new RegistryException(400, "The request body is not JSON; expected {\"schema\": \"...\"}");
         }

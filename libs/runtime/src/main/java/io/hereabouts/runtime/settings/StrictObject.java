@@ -3,14 +3,13 @@ package io.hereabouts.runtime.settings;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.hereabouts.model.text.Spelling;
 import io.hereabouts.runtime.settings.InvalidDocumentException.DocumentProblem;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -87,9 +86,11 @@ public final class StrictObject {
 
     private static <T> T read(String text, boolean isJson, String keys, Function<StrictObject, @Nullable T> reader)
             throws InvalidDocumentException {
-        ObjectMapper mapper = (isJson ? new JsonMapper() : new YAMLMapper())
-                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                .configure(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, isJson);
+        ObjectMapper mapper = isJson
+                ? JsonMappers.STRICT
+                : YAMLMapper.builder()
+                        .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                        .build();
         Source file = new Source(isJson, new HashMap<>(), new TreeMap<>());
         JsonNode root;
         try (JsonParser tokens = mapper.createParser(text)) {
@@ -188,7 +189,7 @@ public final class StrictObject {
     /** Adds default values: copies each member of the given JSON object whose key this object lacks. */
     public void addDefaults(String json) {
         try {
-            new JsonMapper().readTree(json).forEachEntry(node::putIfAbsent);
+            JsonMappers.PLAIN.readTree(json).forEachEntry(node::putIfAbsent);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }

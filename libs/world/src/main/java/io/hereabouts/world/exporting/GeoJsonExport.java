@@ -1,11 +1,11 @@
 package io.hereabouts.world.exporting;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -27,7 +27,6 @@ public final class GeoJsonExport implements Closeable {
         SEQUENCE
     }
 
-    private static final JsonFactory JSON = new JsonFactory();
     private static final char RECORD_SEPARATOR = 0x1E;
 
     private final Writer out;
@@ -59,7 +58,7 @@ public final class GeoJsonExport implements Closeable {
 
     private static String feature(PhysicalEntity entity) throws IOException {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
+        try (JsonGenerator json = JsonMappers.PLAIN.createGenerator(text)) {
             json.writeStartObject();
             json.writeStringField("type", "Feature");
             json.writeStringField("id", entity.id().value());

@@ -1,10 +1,9 @@
 package io.hereabouts.world.importing;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,7 +24,6 @@ import org.locationtech.jts.geom.GeometryFactory;
 public record CsvLayout(Place place, char separator, boolean decimalComma, Charset encoding, boolean multiline) {
 
     private static final GeometryFactory FACTORY = new GeometryFactory();
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /** The columns of a CSV file that contain the geometry. */
     public sealed interface Place {
@@ -93,7 +91,7 @@ public record CsvLayout(Place place, char separator, boolean decimalComma, Chars
         }
         try {
             return first.startsWith("{")
-                    ? GeoJsonFeature.geometry(JSON.readTree(first), ReferenceSystem.LON_LAT)
+                    ? GeoJsonFeature.geometry(JsonMappers.SINGLE_VALUE.readTree(first), ReferenceSystem.LON_LAT)
                     : GeometryCodec.readEwkt(first);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("not GeoJSON: " + e.getOriginalMessage(), e);

@@ -1,12 +1,10 @@
 package io.hereabouts.world.importing;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -34,7 +32,6 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
     private static final int RECORD_SEPARATOR = 0x1E;
     private static final int MAX_PREAMBLE_BYTES = 512 << 10;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /**
      * Returns true if the file begins with the record separator RS, a Feature or a geometry. Returns false for a
@@ -60,7 +57,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
      * also have an id or properties.
      */
     private static boolean beginsWithFeature(InputStream in) throws IOException {
-        try (JsonParser parser = new JsonFactory().createParser(in)) {
+        try (JsonParser parser = JsonMappers.PLAIN.createParser(in)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return false;
             }
@@ -113,7 +110,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
     /** Returns true if the file begins with a well-formed JSON value that spans several lines. */
     private boolean isPrettyPrinted() throws IOException {
         try (InputStream in = CountedFile.open(file, ReadProgress.NONE);
-                JsonParser parser = JSON.createParser(in)) {
+                JsonParser parser = JsonMappers.SINGLE_VALUE.createParser(in)) {
             parser.nextToken();
             int firstLine = parser.currentTokenLocation().getLineNr();
             return parser.skipChildren().currentTokenLocation().getLineNr() > firstLine;
@@ -165,7 +162,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
 
         private static RawFeature feature(String position, String text) {
             try {
-                JsonNode node = JSON.readTree(text);
+                JsonNode node = JsonMappers.SINGLE_VALUE.readTree(text);
                 return GeoJsonFeature.read(position, node, ReferenceSystem.LON_LAT);
             } catch (JsonProcessingException e) {
                 return RawFeature.bad(position, null, Map.of(), "malformed JSON: " + e.getOriginalMessage());

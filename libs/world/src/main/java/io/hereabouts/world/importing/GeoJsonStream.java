@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -14,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** A streaming GeoJSON parser that keeps only one feature in memory at a time. Not thread-safe. */
 final class GeoJsonStream implements RawFeature.Source {
 
-    private static final ObjectMapper JSON = new ObjectMapper().disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
+    private static final ObjectMapper JSON = JsonMappers.PLAIN
+            .rebuild()
+            .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
+            .build();
 
     private final Path file;
     private final InputStream in;

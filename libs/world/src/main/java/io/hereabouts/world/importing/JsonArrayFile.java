@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.record.JsonProperties;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record JsonArrayFile(Path file, CsvLayout layout, ImportRules rules) implements LocalFile {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_COLUMNS = 2_000;
 
     /** The longest name of an object whose members become columns. Each of these columns repeats that name. */
@@ -45,7 +44,7 @@ public record JsonArrayFile(Path file, CsvLayout layout, ImportRules rules) impl
         List<String> path = JsonOutline.of(file, progress).arrayPath();
         InputStream in = CountedFile.open(file, progress);
         try {
-            return new FeatureReader(new Elements(this, JSON.createParser(in), path), rules);
+            return new FeatureReader(new Elements(this, JsonMappers.PLAIN.createParser(in), path), rules);
         } catch (IOException | RuntimeException e) {
             in.close();
             throw e;
@@ -134,7 +133,7 @@ public record JsonArrayFile(Path file, CsvLayout layout, ImportRules rules) impl
                 count++;
                 JsonLocation at = parser.currentTokenLocation();
                 String position = "object " + count + " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
-                return array.feature(position, columns(JSON.readTree(parser)));
+                return array.feature(position, columns(JsonMappers.PLAIN.readTree(parser)));
             } catch (JsonProcessingException e) {
                 JsonLocation at = parser.currentLocation();
                 throw new IOException(

@@ -1,10 +1,11 @@
 package io.hereabouts.world.importing;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,9 +34,7 @@ public final class JsonOutline {
     private static final int MAX_DEPTH = 4;
 
     /** The parser keeps no names, and only short values, because this pass is not limited to one feature. */
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
+    private static final JsonMapper JSON = JsonMappers.untrusted(
                     StreamReadConstraints.builder().maxStringLength(100_000).build())
             .build();
 
