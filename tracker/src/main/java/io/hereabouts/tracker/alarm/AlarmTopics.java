@@ -3,7 +3,9 @@ package io.hereabouts.tracker.alarm;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.AlarmTopic;
+import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.tracker.message.Gaps;
+import io.hereabouts.tracker.message.Report;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,19 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
 
     /** The number of intervals without a message after which the entity no longer uses a topic name. */
     private static final int MISSED_INTERVALS = 3;
+
+    /** Returns the topic names of a rule's track, with a live message as the next one. */
+    static AlarmTopics of(AlarmTrack track, Report report) {
+        int topic = hashOf(report.topic());
+        long time = report.timeAfter(track.getTime());
+        boolean hasDeviceTime =
+                report.reading().hasDeviceTime() && time == report.reading().time();
+        // A track of version 3.0.0 has only one time for all topic names.
+        List<AlarmTopic> recent = track.getTopics().isEmpty() && track.getTime() > 0
+                ? List.of(new AlarmTopic(topic, track.getTime(), 0L, 0L, 0L))
+                : track.getTopics();
+        return new AlarmTopics(recent, topic, time, hasDeviceTime);
+    }
 
     static int hashOf(String topic) {
         return Hashing.murmur3_32_fixed()

@@ -5,16 +5,23 @@ import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
-import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import io.hereabouts.tracker.alarm.Whereabouts.Place;
+import io.hereabouts.tracker.alarm.Whereabouts.Scope;
+import io.hereabouts.tracker.geofence.CollectionRules;
+import io.hereabouts.tracker.message.CopiedPayload;
 import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +42,20 @@ final class OpenAlarms {
     /** The collection and the geofence of an alarm whose rule has no collection. */
     static final String NONE = "";
 
+    /** The reason of a {@code cleared} event if a fix has taken the entity out of the geofence. */
+    static final String LEFT = "left";
+
+    /** The reason if a fix has taken the entity into a geofence, and the rule applies only outside. */
+    private static final String ENTERED = "entered";
+
     /**
      * What the events have in common.
      *
      * @param time the event time of the message or the change
-     * @param fix the location of the entity; null if it is unknown
+     * @param place where the entity is at that time
      * @param events receives the events
      */
-    record Occasion(String entity, long time, @Nullable StateFix fix, boolean isReplayed, List<TrackerEvent> events) {}
+    record Occasion(Whereabouts where, long time, Place place, boolean isReplayed, List<TrackerEvent> events) {}
 
     private final String rule;
     private final Occasion occasion;
@@ -58,28 +71,30 @@ final class OpenAlarms {
     }
 
     /**
-     * Tests a message, and opens, raises or clears one alarm.
+     * Tests a message once or, if the rule has a collection, for each geofence that the entity was in at that time.
      *
-     * @param visit the visit to the geofence of that alarm; null if the rule has no collection
-     * @param geofence all properties of that geofence
-     * @param mayRaise false if the message can only end the alarm
-     * @return false if the condition has failed, so that nothing has changed
+     * @param isLatestFix whether the visits follow from the message's own fix, so that none has begun after it
+     * @return false if no test has had a result, so that nothing has changed
      */
-    boolean test(
-            Alarm alarm,
-            MessageContent message,
-            AlarmTopics topics,
-            @Nullable CollectionVisit visit,
-            Map<String, String> geofence,
-            boolean mayRaise) {
-        OpenAlarm open = byGeofence.get(visit == null ? NONE : visit.getGeofence());
+    boolean test(Alarm alarm, MessageContent message, AlarmTopics topics, boolean isLatestFix) {
+        long visitedBy = isLatestFix ? Uptime.NEVER : topics.time();
+        long appendedAt = message.report().appendedAt();
+        boolean isTested = false;
+        for (Scope scope : occasion.where.scopesOf(alarm.rule(), occasion.place, visitedBy, appendedAt)) {
+            isTested |= test(alarm, message, topics, scope);
+        }
+        return isTested;
+    }
+
+    private boolean test(Alarm alarm, MessageContent message, AlarmTopics topics, Scope scope) {
+        OpenAlarm open = byGeofence.get(scope.visit().getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
         List<Integer> holders = open == null || alarm.clearsFromAnyTopic(isRaised)
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
         boolean isHolder = holders.remove((Integer) topics.current());
         holders.removeIf(topics::hasStopped);
-        Verdict verdict = alarm.test(message.input(), geofence, isRaised && (isHolder || holders.isEmpty()));
+        Verdict verdict = alarm.test(message.input(), scope.properties(), isRaised && (isHolder || holders.isEmpty()));
         if (verdict == Verdict.FAILED) {
             return false;
         }
@@ -87,42 +102,86 @@ final class OpenAlarms {
             holders.add(topics.current());
         }
         if (open != null && holders.isEmpty()) {
-            close(open, null, message);
+            close(open, null, message.payload());
         } else if (open != null && !holders.equals(open.getHolders())) {
             open = put(open, open.getSince(), open.getPending(), holders);
         }
-        if (verdict == Verdict.TRUE && !isRaised && mayRaise) {
-            hold(alarm.rule(), open == null ? open(alarm.rule(), message, visit, holders) : open, message);
+        if (verdict == Verdict.TRUE && !isRaised && scope.mayRaise()) {
+            Report report = message.report();
+            OpenAlarm held = open == null ? open(alarm.rule(), report.topic(), scope, holders) : open;
+            hold(alarm.rule(), held, message.payload(), report.appendedAt());
         }
         return true;
     }
 
-    private OpenAlarm open(
-            AlarmRule definition, MessageContent message, @Nullable CollectionVisit visit, List<Integer> holders) {
+    private OpenAlarm open(AlarmRule definition, String topic, Scope scope, List<Integer> holders) {
         return new OpenAlarm(
                 Objects.requireNonNullElse(definition.collection(), NONE),
-                visit == null ? NONE : visit.getGeofence(),
-                visit == null ? Map.of() : visit.getProperties(),
-                message.report().topic(),
+                scope.visit().getGeofence(),
+                scope.visit().getProperties(),
+                topic,
                 occasion.time,
                 null,
                 holders,
                 occasion.time);
     }
 
-    /** Applies a message that satisfies {@code raise} to an alarm that is new or pending. */
-    private void hold(AlarmRule definition, OpenAlarm open, MessageContent message) {
+    /** Applies a payload that satisfies {@code raise} to an alarm that is new or pending. */
+    private void hold(AlarmRule definition, OpenAlarm open, CopiedPayload payload, long appendedAt) {
         long millis = Math.max(0, occasion.time - open.getSince());
         if (millis >= definition.forMillis()) {
-            message.addPayloadTo(raise(open, occasion.time));
+            payload.addTo(raise(open, occasion.time));
         } else if (open.getPending() == null || millis > open.getPending().getMillis()) {
             // A duplicate adds no time, so it leaves the timer running.
             PendingAlarm pending = new PendingAlarm(
-                    definition.raise().hashCode(),
-                    millis,
-                    message.report().appendedAt(),
-                    occasion.isReplayed ? null : message.payloadToStore());
+                    definition.raise().hashCode(), millis, appendedAt, occasion.isReplayed ? null : payload.toStore());
             put(open, open.getSince(), pending, open.getHolders());
+        }
+    }
+
+    /**
+     * Closes the alarms that their rule no longer defines, and those at geofences that the entity is no longer in.
+     *
+     * @param definition null if the rule has been removed
+     * @param reason why a visit has ended if its geofence still exists
+     * @param payload that of the message that has ended these visits; null if there is none, or if it does not match
+     *     the rule's topic filter, and so is not meant for the subscribers of the alarm
+     */
+    void closeObsolete(@Nullable AlarmRule definition, String reason, @Nullable CopiedPayload payload) {
+        CollectionRules rules = occasion.where.rules();
+        if (byGeofence.isEmpty() || !rules.areStored()) {
+            return;
+        }
+        List<CollectionVisit> visits = occasion.place.visits();
+        Set<String> inside = visits == null
+                ? null
+                : visits.stream().map(CollectionVisit::getGeofence).collect(Collectors.toSet());
+        for (OpenAlarm each : toRecords()) {
+            if (definition == null || !isDefinedBy(definition, each)) {
+                close(each, TrackerEvent.REMOVED, null);
+            } else if (definition.outside() != null && occasion.place.isElsewhere()) {
+                close(each, reason.equals(LEFT) ? ENTERED : TrackerEvent.CHANGED, payload);
+            } else if (inside != null && !inside.contains(each.getGeofence())) {
+                boolean exists = rules.propertiesOf(each.getCollection(), each.getGeofence()) != null;
+                close(each, exists ? reason : TrackerEvent.REMOVED, exists ? payload : null);
+            }
+        }
+    }
+
+    /** A raised alarm outlasts a change of the conditions, so that adjusting a threshold causes no flood of events. */
+    private static boolean isDefinedBy(AlarmRule rule, OpenAlarm open) {
+        PendingAlarm pending = open.getPending();
+        return rule.topic().matches(open.getTopic())
+                && open.getCollection().equals(Objects.requireNonNullElse(rule.collection(), NONE))
+                && (pending == null || pending.getCondition() == rule.raise().hashCode());
+    }
+
+    /** Closes the alarms that messages on the selected topic names have opened. */
+    void closeTopics(Predicate<String> isRemoved) {
+        for (OpenAlarm open : toRecords()) {
+            if (isRemoved.test(open.getTopic())) {
+                close(open, TrackerEvent.REMOVED, null);
+            }
         }
     }
 
@@ -201,7 +260,7 @@ final class OpenAlarms {
         TrackerEvent event = raise(open, open.getSince() + Math.max(definition.forMillis(), pending.getMillis()));
         ByteBuffer payload = pending.getPayload();
         if (payload != null) {
-            MessageContent.addPayloadTo(event, payload);
+            new CopiedPayload(payload).addTo(event);
         }
     }
 
@@ -215,9 +274,9 @@ final class OpenAlarms {
      * Removes an open alarm, and emits {@code cleared} if it was raised.
      *
      * @param reason why the alarm ends; null if a condition has cleared it
-     * @param message the message whose payload the event gets; null if there is none
+     * @param payload the payload that the event gets; null if there is none
      */
-    void close(OpenAlarm open, @Nullable String reason, @Nullable MessageContent message) {
+    private void close(OpenAlarm open, @Nullable String reason, @Nullable CopiedPayload payload) {
         byGeofence.remove(open.getGeofence());
         changed = true;
         if (open.getPending() == null) {
@@ -225,8 +284,8 @@ final class OpenAlarms {
             if (reason != null) {
                 event.payload().put(TrackerEvent.REASON, reason);
             }
-            if (message != null) {
-                message.addPayloadTo(event);
+            if (payload != null) {
+                payload.addTo(event);
             }
         }
     }
@@ -247,8 +306,8 @@ final class OpenAlarms {
     }
 
     private TrackerEvent emit(String name, OpenAlarm open, long time) {
-        TrackerEvent event =
-                TrackerEvent.ofAlarm(name, occasion.entity, rule, open, Math.max(time, open.getSince()), occasion.fix);
+        TrackerEvent event = TrackerEvent.ofAlarm(
+                name, occasion.where.entity(), rule, open, Math.max(time, open.getSince()), occasion.place.fix());
         if (occasion.isReplayed) {
             event.payload().put(TrackerEvent.REPLAYED, true);
         }

@@ -7,10 +7,14 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.geofence.CollectionRules;
+import io.hereabouts.tracker.geofence.GeofenceVisits;
 import io.hereabouts.tracker.geofence.LateFixes;
 import io.hereabouts.tracker.geofence.ReplayedTrips;
 import io.hereabouts.tracker.geofence.Trip;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.time.Uptime;
 import io.hereabouts.tracker.world.WorldEntities;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public record Whereabouts(
         String entity, CollectionRules rules, WorldEntities world, Trip live, LateFixes late, ReplayedTrips replayed) {
 
-    /** Stands for the space outside all geofences, where a rule with {@code outside} has its only alarm. */
-    private static final CollectionVisit OUTSIDE = new CollectionVisit(OpenAlarms.NONE, 0L, 0L, Map.of());
+    /** Stands for the place of the only alarm of a rule without {@code collection}. */
+    private static final CollectionVisit NO_GEOFENCE = new CollectionVisit(OpenAlarms.NONE, 0L, 0L, Map.of());
 
     /**
      * The place of the entity at one time, as one alarm rule sees it.
@@ -38,10 +42,62 @@ public record Whereabouts(
      */
     record Place(@Nullable StateFix fix, @Nullable List<CollectionVisit> visits) {
 
+        static final Place UNKNOWN = new Place(null, null);
+
         /** Returns whether the entity is known to be where the rule does not apply. */
         boolean isElsewhere() {
             return visits != null && visits.isEmpty();
         }
+    }
+
+    /**
+     * What a rule needs for the test of one alarm.
+     *
+     * @param properties all properties of the visited geofence; none if the rule has no collection
+     * @param mayRaise false if the test can only end the alarm, because the entity is not known to be there
+     */
+    record Scope(CollectionVisit visit, Map<String, String> properties, boolean mayRaise) {
+
+        static final List<Scope> WITHOUT_GEOFENCE = List.of(new Scope(NO_GEOFENCE, Map.of(), /* mayRaise= */ true));
+    }
+
+    /**
+     * Returns a scope for each alarm that a rule has at a place: at most one or, if the rule has a collection, one for
+     * each visit.
+     *
+     * @param visitedBy the time after which a visit must not have begun
+     * @param appendedAt the time at which the entity must still be at a moving geofence
+     */
+    List<Scope> scopesOf(AlarmRule rule, Place place, long visitedBy, long appendedAt) {
+        String collection = rule.collection();
+        if (collection == null) {
+            boolean applies = rule.outside() == null || (place.visits != null && !place.isElsewhere());
+            return applies ? Scope.WITHOUT_GEOFENCE : List.of();
+        }
+        List<Scope> scopes = new ArrayList<>();
+        for (CollectionVisit visit : Objects.requireNonNullElse(place.visits, List.<CollectionVisit>of())) {
+            Map<String, String> properties = rules.propertiesOf(collection, visit.getGeofence());
+            if (properties != null && visit.getSince() <= visitedBy) {
+                boolean mayRaise = live.isAt(collection, visit.getGeofence(), appendedAt, Uptime.NONE);
+                scopes.add(new Scope(visit, properties, mayRaise));
+            }
+        }
+        return scopes;
+    }
+
+    /** Returns whether a message is the newest on its topic name, but late fixes can still change its position. */
+    boolean awaitsPosition(AlarmRule rule, AlarmTopics topics) {
+        return isOutsideFixed(rule) && topics.isNewest() && late.awaitsFixesAt(topics.time());
+    }
+
+    /** Returns whether a rule applies outside a resolved collection of fixed geofences. */
+    boolean isOutsideFixed(AlarmRule rule) {
+        return rule.outside() != null && rules.collections().containsKey(rule.outside());
+    }
+
+    /** Returns the fix of a message; null if it has none. */
+    public static @Nullable StateFix fixOf(Report report) {
+        return report.fix() == null ? null : GeofenceVisits.stateAfter(null, report.fix());
     }
 
     /** Returns the ids of the fixed geofences that contain the entity's position. Hysteresis does not count. */
@@ -56,6 +112,11 @@ public record Whereabouts(
                 .toList();
     }
 
+    /** Returns the properties of the entity in the world model. */
+    public Map<String, String> properties() {
+        return world.propertiesOf(entity);
+    }
+
     /** Returns the present place. The rule is null if it has been removed. */
     Place now(@Nullable AlarmRule rule) {
         return placeOf(rule, live.fix(), live.tracks(), isFixed());
@@ -67,7 +128,7 @@ public record Whereabouts(
         // The gaps do not store the visits to moving geofences.
         boolean isKnown = collection != null && rules.collections().containsKey(collection);
         if (isKnown && rule.outside() != null && !late.knowsVisitsAt(time)) {
-            return fix == null ? new Place(null, null) : placeOf(rule, fix, List.of(), /* isFixed= */ false);
+            return fix == null ? Place.UNKNOWN : placeOf(rule, fix, List.of(), /* isFixed= */ false);
         }
         return isKnown ? placeOf(rule, fix, late.tracksAt(time), isFixed()) : new Place(fix, null);
     }
@@ -102,7 +163,7 @@ public record Whereabouts(
             // The entity is also inside if the collection's topic filter does not match its fixes.
             visits = visitsAt(collection, position == null ? lastFixIn(tracks) : position);
         }
-        return new Place(position, visits == null ? null : visits.isEmpty() ? List.of(OUTSIDE) : List.of());
+        return new Place(position, visits == null ? null : visits.isEmpty() ? List.of(NO_GEOFENCE) : List.of());
     }
 
     private static @Nullable StateFix lastFixIn(@Nullable List<CollectionTrack> tracks) {

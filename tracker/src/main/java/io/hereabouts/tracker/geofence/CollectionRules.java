@@ -1,9 +1,13 @@
 package io.hereabouts.tracker.geofence;
 
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionVisit;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +65,29 @@ public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> 
                         .map(member -> new CollectionVisit(
                                 member.id(), /* since= */ 0L, /* millis= */ 0L, member.properties()))
                         .toList();
+    }
+
+    /**
+     * Copies the fields that each collection names from a message into the events that its fix has caused. A message
+     * outside the collection's topic filter can cause an exit, but its payload is not meant for the subscribers.
+     */
+    public void addPayloadFields(List<TrackerEvent> events, MessageContent message) {
+        for (TrackerEvent event : events) {
+            CollectionRule rule = collectionRule(event.collection());
+            if (rule != null
+                    && isAt(event, message.report().fix())
+                    && event.isPublished()
+                    && rule.topic().matches(message.report().topic())
+                    && !event.payload().has(TrackerEvent.REASON)) {
+                message.payload().addFieldsTo(event, rule.payload());
+            }
+        }
+    }
+
+    /** Returns whether an event has the location of a fix. A fix can also release the events of an earlier fix. */
+    private static boolean isAt(TrackerEvent event, @Nullable Fix fix) {
+        StateFix at = event.fix();
+        return fix != null && at != null && fix.location().equals(new Location(at.getLon(), at.getLat()));
     }
 
     /**

@@ -50,28 +50,23 @@ public final class LateFixes {
         this.gaps = new ArrayList<>(stored);
     }
 
-    /**
-     * Applies a live fix to the live trip, and emits its events.
-     *
-     * @return false if the fix is late
-     * @throws TooComplexException if testing the location against a geofence collection takes too much work
-     */
-    public boolean apply(Fix fix, String topic) {
-        long since = live.fix() == null ? Gaps.NO_MESSAGE : live.fix().getTime();
-        List<CollectionTrack> before = List.copyOf(live.tracks());
-        int firstEvent = visits.events().size();
-        if (!live.apply(fix, topic)) {
-            return false;
-        }
+    /** The live trip before a fix. */
+    public record GapStart(long time, List<CollectionTrack> tracks) {}
+
+    /** Returns what {@link #addGap} must know about the live trip before the next fix is applied to it. */
+    public GapStart gapStart() {
+        return new GapStart(live.fix() == null ? Gaps.NO_MESSAGE : live.fix().getTime(), List.copyOf(live.tracks()));
+    }
+
+    /** Stores the gap before the last fix of the live trip, which has just caused these events. */
+    public void addGap(GapStart start, List<TrackerEvent> caused) {
         StateFix end = Objects.requireNonNull(live.fix());
-        if (Gaps.isGap(since, end.getTime()) && !fixed(live.tracks()).isEmpty()) {
-            List<TrackerEvent> caused =
-                    visits.events().subList(firstEvent, visits.events().size());
-            Gap bounds = Gaps.before(since, end.getTime(), withoutInside(caused));
-            GAPS.append(
-                    gaps, new TripGap(bounds, fixed(before), end, topic, hashesOf(fixed(live.tracks()))), any -> true);
+        if (Gaps.isGap(start.time, end.getTime()) && !fixed(live.tracks()).isEmpty()) {
+            Gap bounds = Gaps.before(start.time, end.getTime(), withoutInside(caused));
+            String topic = Objects.requireNonNull(live.fixTopic());
+            TripGap gap = new TripGap(bounds, fixed(start.tracks), end, topic, hashesOf(fixed(live.tracks())));
+            GAPS.append(gaps, gap, any -> true);
         }
-        return true;
     }
 
     /** Keeps the gap of a late message until it is settled. Returns false if the time lies in no gap. */

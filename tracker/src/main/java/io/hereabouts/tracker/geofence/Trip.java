@@ -100,23 +100,31 @@ public final class Trip {
      */
     public boolean apply(Fix reported, String topic) {
         StateFix latest = GeofenceVisits.stateAfter(fix, reported);
-        boolean isLate = false;
-        if (fix != null && latest.getTime() < fix.getTime()) {
-            latest = fix;
-            isLate = true;
-        } else {
+        boolean isLate = isLate(latest);
+        if (!isLate) {
             fix = latest;
             fixTopic = topic;
         }
+        StateFix last = Objects.requireNonNull(fix);
         changed = true;
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
-            if (isLate || checkSpeed(rule, reported, topic, latest)) {
-                test(rule, reported, topic, latest, isLate);
+            if (isLate || checkSpeed(rule, reported, topic, last)) {
+                test(rule, reported, topic, last, isLate);
             }
         }
         sortEventsFrom(firstEvent);
         return !isLate;
+    }
+
+    /** Returns the last fix that the trip will have after a message with this fix or none, and changes nothing. */
+    public @Nullable StateFix fixAfter(@Nullable Fix reported) {
+        StateFix next = reported == null ? null : GeofenceVisits.stateAfter(fix, reported);
+        return next == null || isLate(next) ? fix : next;
+    }
+
+    private boolean isLate(StateFix next) {
+        return fix != null && next.getTime() < fix.getTime();
     }
 
     private void test(CollectionRule rule, Fix reported, String topic, StateFix latest, boolean isLate) {

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,6 @@ public final class SilenceTimers {
     private final List<SilenceRule> rules;
     private final Map<String, Set<String>> membersByRule;
     private final long now;
-    private final Supplier<@Nullable StateFix> lastFix;
     private final List<TrackerEvent> events;
     private final List<LiveTopic> topics = new ArrayList<>();
     private final List<SilenceTimer> timers = new ArrayList<>();
@@ -57,13 +55,11 @@ public final class SilenceTimers {
             RuleSet document,
             Map<String, Set<String>> membersByRule,
             long now,
-            Supplier<@Nullable StateFix> lastFix,
             List<TrackerEvent> events) {
         this.entity = entity;
         this.rules = document.silenceRules();
         this.membersByRule = membersByRule;
         this.now = now;
-        this.lastFix = lastFix;
         this.events = events;
         if (stored != null) {
             if (stored.getLiveTopics() != null) {
@@ -145,13 +141,17 @@ public final class SilenceTimers {
         topics.removeIf(known -> known.getTopic().equals(topic));
     }
 
-    /** Records a live publication, and restarts the timer of each rule that matches its topic name. */
-    public void onLivePublication(String topic, long appendedAt) {
+    /**
+     * Records a live publication, and restarts the timer of each rule that matches its topic name.
+     *
+     * @param fix the location for the events; null if the entity has none
+     */
+    public void onLivePublication(String topic, long appendedAt, @Nullable StateFix fix) {
         LiveTopic heard = new LiveTopic(topic, appendedAt);
         remember(heard);
         for (SilenceRule rule : rules) {
             if (rule.topic().matches(topic) && watches(rule)) {
-                restart(rule, heard);
+                restart(rule, heard, fix);
             }
         }
     }
@@ -168,7 +168,7 @@ public final class SilenceTimers {
      * Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted.
      * Without such a publication, the timer of a rule that has the entity as a member starts now.
      */
-    public void reconcile() {
+    public void reconcile(@Nullable StateFix fix) {
         for (SilenceRule rule : rules) {
             if (!watches(rule)) {
                 continue;
@@ -177,16 +177,16 @@ public final class SilenceTimers {
                 int index = indexOf(rule);
                 if ((index < 0 || heard.getLastHeard() > timers.get(index).getLastHeard())
                         && rule.topic().matches(heard.getTopic())) {
-                    restart(rule, heard);
+                    restart(rule, heard, fix);
                 }
             }
             if (rule.entities() != null && indexOf(rule) < 0) {
-                restart(rule, new LiveTopic(NO_TOPIC, now));
+                restart(rule, new LiveTopic(NO_TOPIC, now), fix);
             }
         }
     }
 
-    private void restart(SilenceRule rule, LiveTopic heard) {
+    private void restart(SilenceRule rule, LiveTopic heard, @Nullable StateFix fix) {
         int index = indexOf(rule);
         SilenceTimer after = new SilenceTimer(rule.name(), heard.getLastHeard(), heard.getTopic(), /* silent= */ false);
         changed = true;
@@ -196,13 +196,12 @@ public final class SilenceTimers {
         }
         SilenceTimer before = timers.set(index, after);
         if (before.getSilent()) {
-            emit(EventTopics.RESUMED, before, heard.getLastHeard());
+            emit(EventTopics.RESUMED, before, heard.getLastHeard(), fix);
         }
     }
 
-    private void emit(String name, SilenceTimer before, long time) {
-        TrackerEvent event =
-                TrackerEvent.ofRule(name, entity, before.getRule(), before.getLastHeard(), time, lastFix.get());
+    private void emit(String name, SilenceTimer before, long time, @Nullable StateFix fix) {
+        TrackerEvent event = TrackerEvent.ofRule(name, entity, before.getRule(), before.getLastHeard(), time, fix);
         if (!isHeard(before)) {
             event.payload().put("neverHeard", true);
         }
@@ -222,12 +221,12 @@ public final class SilenceTimers {
      * Reports a {@code silent} event for each timer that has elapsed by the end of the uptime. The caller must already
      * have applied all publications up to that time.
      */
-    public void fire(Uptime uptime) {
+    public void fire(Uptime uptime, @Nullable StateFix fix) {
         for (ListIterator<SilenceTimer> all = timers.listIterator(); all.hasNext(); ) {
             SilenceTimer timer = all.next();
             long due = due(timer, uptime);
             if (due <= uptime.until()) {
-                emit(EventTopics.SILENT, timer, due);
+                emit(EventTopics.SILENT, timer, due, fix);
                 all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
                 changed = true;
             }

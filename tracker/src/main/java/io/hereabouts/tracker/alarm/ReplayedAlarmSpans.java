@@ -1,0 +1,66 @@
+package io.hereabouts.tracker.alarm;
+
+import io.hereabouts.schemas.avro.AlarmTrack;
+import io.hereabouts.schemas.avro.ReplayedAlarms;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.alarm.Whereabouts.Place;
+import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.ReplayedSpans;
+import io.hereabouts.tracker.message.Report;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tests the replayed messages of one entity against the alarms. The results are kept in {@link ReplayedSpans}, apart
+ * from the live alarms, and start no timer. Not thread-safe.
+ */
+public final class ReplayedAlarmSpans {
+
+    private static final ReplayedSpans<ReplayedAlarms> SPANS = new ReplayedSpans<>(
+            ReplayedAlarms::getSince,
+            ReplayedAlarms::getTime,
+            (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms(), span.getTopics()));
+
+    private final EntityAlarms alarms;
+
+    public ReplayedAlarmSpans(EntityAlarms alarms) {
+        this.alarms = alarms;
+    }
+
+    /** Applies a replayed message, after its fix has been applied to the replayed trips. */
+    public void apply(MessageContent message) {
+        for (Alarm alarm : alarms.all()) {
+            apply(alarm, message);
+        }
+    }
+
+    private void apply(Alarm alarm, MessageContent message) {
+        Report report = message.report();
+        StateFix fix = Whereabouts.fixOf(report);
+        long time = fix == null ? report.reading().time() : fix.getTime();
+        AlarmTrack track = alarms.trackOf(alarm);
+        int index = SPANS.indexAt(track.getReplayed(), time);
+        ReplayedAlarms before = index < 0
+                ? new ReplayedAlarms(time, time, List.of(), List.of())
+                : track.getReplayed().get(index);
+        boolean matches = alarm.rule().topic().matches(report.topic());
+        if (time < before.getTime() || (!matches && before.getAlarms().isEmpty())) {
+            return;
+        }
+        Place place = alarms.where().replayedAt(alarm.rule(), time, fix);
+        OpenAlarms open = alarms.openReplayed(track.getRule(), before, time, place);
+        AlarmTopics topics = new AlarmTopics(
+                before.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
+        open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, matches ? message.payload() : null);
+        boolean isTested = matches && open.test(alarm, message, topics, /* isLatestFix= */ true);
+        if (isTested || open.hasChanged()) {
+            List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
+            SPANS.add(
+                    spans,
+                    index,
+                    new ReplayedAlarms(time, time, open.toRecords(), isTested ? topics.after() : before.getTopics()));
+            alarms.put(new AlarmTrack(
+                    track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.hereabouts.tracker.entity;
+
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
+import io.hereabouts.tracker.message.Report;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Values} of one entity. Replayed values are kept apart, so that they never replace live ones. An instance
+ * is a working copy that belongs to an {@link EntityTrack}. Not thread-safe.
+ */
+final class EntityValues {
+
+    /** The values of live messages, and the results of aggregates. */
+    private Values live = Values.NONE;
+
+    private Values replayed = Values.NONE;
+
+    /** @param stored the stored state, or null for a new entity */
+    EntityValues(@Nullable TrackedEntity stored, boolean hasOwnLiveMessages) {
+        if (stored == null) {
+            return;
+        }
+        live = new Values(stored.getPayloads());
+        if (stored.getReplayedPayloads() != null) {
+            replayed = new Values(stored.getReplayedPayloads());
+        } else if (!hasOwnLiveMessages) {
+            // Version 4.0.0 kept replayed values in the place of live ones, without their time of arrival.
+            for (StatePayload old :
+                    live.onTopics(topic -> !TrackerTopics.isAggregate(topic)).payloads()) {
+                ByteBuffer payload = Objects.requireNonNullElse(old.getPayload(), ByteBuffer.allocate(0));
+                Measured measured = new Measured(old.getTime(), stored.getLastHeard());
+                replayed = replayed.replacedBy(old.getTopic(), payload, measured);
+            }
+            live = live.onTopics(TrackerTopics::isAggregate);
+        }
+    }
+
+    /** Merges the payload of a message into the values. */
+    void store(Report report) {
+        ByteBuffer payload = report.publication().getPayload();
+        if (report.clearsResult()) {
+            live = live.onTopics(topic -> !topic.equals(report.topic()));
+        } else if (report.isResult()) {
+            // A result is complete, and replaces the last one whatever its time.
+            live = live.replacedBy(
+                    report.topic(), payload, new Measured(report.reading().time(), report.appendedAt()));
+        } else if (report.isLive()) {
+            live = live.after(report.topic(), payload, new Measured(timeIn(live, report), report.appendedAt()));
+        } else {
+            long time = Math.min(timeIn(replayed, report), report.appendedAt());
+            replayed = replayed.after(report.topic(), payload, new Measured(time, report.appendedAt()));
+        }
+    }
+
+    private static long timeIn(Values values, Report report) {
+        StatePayload last = values.on(report.topic());
+        return report.timeAfter(last == null ? 0 : last.getTime());
+    }
+
+    Values live() {
+        return live;
+    }
+
+    Values replayed() {
+        return replayed;
+    }
+
+    /** Returns the live payloads, and the replayed ones on all other topic names, oldest first. */
+    List<StatePayload> liveOrReplayed() {
+        List<StatePayload> payloads = new ArrayList<>(live.payloads());
+        payloads.addAll(replayed.onTopics(topic -> live.on(topic) == null).payloads());
+        payloads.sort(Comparator.comparingLong(StatePayload::getTime));
+        return payloads;
+    }
+}

@@ -1,0 +1,123 @@
+package io.hereabouts.tracker.entity;
+
+import io.hereabouts.schemas.avro.LateMessage;
+import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.alarm.LateAlarms;
+import io.hereabouts.tracker.alarm.Whereabouts;
+import io.hereabouts.tracker.geofence.LateFixes;
+import io.hereabouts.tracker.message.Gaps;
+import io.hereabouts.tracker.message.LateBuffer;
+import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.time.Uptime;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What late messages do to one entity. They wait in a {@link LateBuffer}, and are then tested in their {@link Gaps}. An
+ * instance is a working copy that belongs to an {@link EntityTrack}. Not thread-safe.
+ */
+final class LateTimeline {
+
+    /** The number of events after which the remaining late messages wait for the next working copy. */
+    private static final int MAX_EVENTS = 10_000;
+
+    /**
+     * The gaps in which a message lies.
+     *
+     * @param fix the location of the message if it is late; otherwise null
+     */
+    record Reservation(@Nullable StateFix fix, boolean isForVisits, boolean isForAlarms) {}
+
+    private final Whereabouts where;
+    private final List<TrackerEvent> events;
+    private final LateFixes fixes;
+    private final LateAlarms alarms;
+    private final LateBuffer buffer;
+    private boolean changed;
+
+    LateTimeline(List<LateMessage> stored, EntityAlarms alarms) {
+        this.where = alarms.where();
+        this.events = alarms.events();
+        this.fixes = where.late();
+        this.alarms = new LateAlarms(alarms);
+        this.buffer = new LateBuffer(where.entity(), stored);
+    }
+
+    /** Keeps the gaps in which a live message lies. Call it after the fix is applied, and before the alarms are. */
+    Reservation reserveGaps(Report report, boolean isLatestFix) {
+        StateFix fix = isLatestFix ? null : Whereabouts.fixOf(report);
+        return new Reservation(
+                fix,
+                fix != null && fixes.reserveGap(fix.getTime(), report.appendedAt()),
+                report.isForAlarms() && alarms.reserveGaps(report));
+    }
+
+    /** Adds a message to the buffer if it lies in a gap. */
+    void hold(Report report, Reservation gaps) {
+        if (!gaps.isForVisits && !gaps.isForAlarms) {
+            return;
+        }
+        if (fixes.hasCrowdedGaps() || alarms.hasCrowdedGaps()) {
+            applyBuffer();
+        }
+        boolean copiesFields = where.rules().document().collections().stream()
+                .anyMatch(rule -> !rule.payload().isEmpty());
+        buffer.add(report, gaps.fix, gaps.isForAlarms, copiesFields);
+        if (buffer.isFull()) {
+            applyBuffer();
+        }
+    }
+
+    /** Tests the waiting messages in their gaps, oldest first. */
+    private void applyBuffer() {
+        changed = true;
+        buffer.drain(report -> {
+            MessageContent message = new MessageContent(report, where::properties);
+            int firstEvent = events.size();
+            if (report.fix() != null) {
+                fixes.applyLate(report.fix(), report.topic());
+                // Settling an earlier gap can withdraw events.
+                int first = Math.min(firstEvent, events.size());
+                where.rules().addPayloadFields(events.subList(first, events.size()), message);
+            }
+            alarms.apply(message);
+            return events.size() < MAX_EVENTS;
+        });
+        fixes.endLateBatch();
+        alarms.endBatch();
+    }
+
+    /** Applies the messages and settles their gaps, if the device has ended its upload by the end of the uptime. */
+    void endUpload(Uptime uptime) {
+        if (buffer.nextDue(uptime) <= uptime.until()) {
+            applyBuffer();
+        }
+        if (buffer.isEmpty()) {
+            fixes.settleGaps(uptime);
+            alarms.settleGaps(uptime);
+        }
+    }
+
+    /** Applies the messages and settles their gaps, without waiting for the end of the upload. */
+    void endUploadEarly() {
+        endUpload(new Uptime(List.of(), Uptime.NEVER - 1));
+    }
+
+    /** Returns when {@link #endUpload} has work to do; {@link Uptime#NEVER} if no upload is running. */
+    long nextDue(Uptime uptime) {
+        return buffer.isEmpty()
+                ? Math.min(fixes.nextSettling(uptime), alarms.nextSettling(uptime))
+                : buffer.nextDue(uptime);
+    }
+
+    boolean hasChanged() {
+        return changed || fixes.hasChanged();
+    }
+
+    List<LateMessage> toRecords() {
+        return buffer.toRecords();
+    }
+}

@@ -1,0 +1,157 @@
+package io.hereabouts.tracker.entity;
+
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.event.Fix;
+import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.alarm.LiveAlarms;
+import io.hereabouts.tracker.geofence.CollectionRules;
+import io.hereabouts.tracker.geofence.GeofenceVisits;
+import io.hereabouts.tracker.geofence.LateFixes;
+import io.hereabouts.tracker.geofence.Trip;
+import io.hereabouts.tracker.message.MessageContent;
+import io.hereabouts.tracker.message.Outcome;
+import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.silence.SilenceTimers;
+import io.hereabouts.tracker.time.Uptime;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * What live messages and timers do to one entity. An instance is a working copy that belongs to an {@link EntityTrack}.
+ * Not thread-safe.
+ */
+final class LiveTimeline {
+
+    private final EntityValues values;
+    private final SilenceTimers silence;
+    private final EntityAlarms alarms;
+    private final LateTimeline late;
+    private final CollectionRules rules;
+    private final Trip trip;
+    private final LiveAlarms liveAlarms;
+
+    LiveTimeline(EntityValues values, SilenceTimers silence, EntityAlarms alarms, LateTimeline late) {
+        this.values = values;
+        this.silence = silence;
+        this.alarms = alarms;
+        this.late = late;
+        this.rules = alarms.where().rules();
+        this.trip = alarms.where().live();
+        this.liveAlarms = new LiveAlarms(alarms);
+    }
+
+    /**
+     * Applies a live message. This method lists, in order, what the tracker does with it.
+     *
+     * @throws TooComplexException if testing the location against a geofence collection takes too much work
+     */
+    Outcome apply(MessageContent message) {
+        Report report = message.report();
+        Fix fix = report.fix();
+
+        // 1. Any message is a sign of life, whatever its event time. A parked device may repeat its last reading.
+        silence.onLivePublication(report.topic(), report.appendedAt(), trip.fixAfter(fix));
+        if (isDuplicate(report)) {
+            return Outcome.DUPLICATE;
+        }
+
+        // 2. The payload changes the values.
+        values.store(report);
+
+        // 3. The location begins and ends visits to geofences.
+        boolean isLatestFix = fix != null && move(fix, message);
+
+        // 4. A message that is late for the visits or for an alarm waits for the rest of its device's buffer.
+        LateTimeline.Reservation reservation = late.reserveGaps(report, isLatestFix);
+
+        // 5. The alarms come after the location, because an alarm can depend on a visit.
+        if (report.isForAlarms()) {
+            liveAlarms.apply(message, isLatestFix);
+        }
+        late.hold(report, reservation);
+        return fix == null || isLatestFix ? Outcome.APPLIED : Outcome.LATE;
+    }
+
+    /** Applies a will. It is no sign of life, and its location is ignored, which dates from the client's CONNECT. */
+    void applyWill(MessageContent will) {
+        values.store(will.report());
+        liveAlarms.apply(will, /* isLatestFix= */ false);
+    }
+
+    /** Returns whether a live publication is the same {@link Reading} as the last one on its topic name. */
+    private boolean isDuplicate(Report report) {
+        Reading reading = report.reading();
+        Fix fix = report.fix();
+        if (!reading.hasDeviceTime()) {
+            return false;
+        }
+        ByteBuffer payload = report.publication().getPayload();
+        // A message that no rule has seen yet is applied again.
+        return values.live().endsWith(report.topic(), payload, reading.time())
+                && (fix == null
+                        ? alarms.hasTestedAt(report.topic(), reading.time())
+                        : GeofenceVisits.stateAfter(null, fix).equals(trip.fix()));
+    }
+
+    /** Applies a fix to the trip. Returns false if the fix is late. */
+    private boolean move(Fix fix, MessageContent message) {
+        LateFixes gaps = alarms.where().late();
+        LateFixes.GapStart start = gaps.gapStart();
+        List<TrackerEvent> events = alarms.events();
+        int firstEvent = events.size();
+        boolean isLatest = trip.apply(fix, message.report().topic());
+        List<TrackerEvent> caused = events.subList(firstEvent, events.size());
+        rules.addPayloadFields(caused, message);
+        if (isLatest) {
+            gaps.addGap(start, caused);
+        }
+        return isLatest;
+    }
+
+    /** Fires the timers that were due before a message, so that dwell precedes exit during a backlog. */
+    void fireTimersBefore(Report report, Uptime uptime) {
+        Uptime before = uptime.before(report.appendedAt());
+        // Whether an alarm is raised must not depend on whether a heartbeat came between its time and this publication.
+        Uptime proven = uptime.provenAt(report.appendedAt());
+        if (late.nextDue(proven) <= proven.until()) {
+            late.endUpload(proven);
+        }
+        if (trip.nextDue(before) <= before.until()) {
+            reconcileVisits();
+            trip.fireDwellTimers(before);
+        }
+        if (liveAlarms.nextDue(proven) <= proven.until()) {
+            reconcileVisits();
+            liveAlarms.fireTimers(proven, report.reading().time());
+        }
+    }
+
+    /** Tests the fix that the latest state shows against the current geofences. */
+    void reconcileVisits() {
+        if (trip.fix() != null) {
+            trip.reconcile();
+        } else {
+            alarms.where().replayed().reconcileNewest();
+        }
+        alarms.reconcile(TrackerEvent.CHANGED);
+    }
+
+    /** Fires the timers that have elapsed by the end of the uptime. */
+    void fireTimers(Uptime uptime) {
+        late.endUpload(uptime);
+        trip.fireDwellTimers(uptime);
+        liveAlarms.fireTimers(uptime, Uptime.NEVER);
+        trip.exitStale(uptime.before(rules.moving().completeUntil()));
+        alarms.reconcile(TrackerEvent.STALE);
+        silence.reconcile(trip.fix());
+        silence.fire(uptime, trip.fix());
+    }
+
+    /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */
+    long nextDue(Uptime uptime) {
+        long ofVisits = Math.min(Math.min(trip.nextDue(uptime), trip.nextStale(uptime)), late.nextDue(uptime));
+        return Math.min(ofVisits, Math.min(silence.nextDue(uptime), liveAlarms.nextDue(uptime)));
+    }
+}
