@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.retained;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import io.hereabouts.bridge.retained.MoveQueue.Trail;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
@@ -20,18 +19,15 @@ import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * client, or of the entity in {@code AROUND (id, meters)}.
  *
  * <p>An ordinary move is searched at once, so the messages are queued before the PUBACK of the move. A search among
- * many messages runs on another thread. A client has one search at a time, and its other moves wait meanwhile. They
- * also wait while the client exceeds its CPU quota. Confined to the edge loop, unless a method says otherwise.
+ * many messages runs on another thread. Whatever delays a move, the move waits in the {@link MoveQueue} of its client,
+ * and each tick tries again. A client has one search at a time, and none while it exceeds its CPU quota. Confined to the
+ * edge loop, unless a method says otherwise.
  */
 public final class RetainedMoves implements MoveListener {
 
@@ -61,9 +58,6 @@ public final class RetainedMoves implements MoveListener {
     /** The estimate for a search on the other thread. It exceeds any allowance, so the user's reserve must cover it. */
     private static final long LONG_SEARCH_NANOS = 1_000_000_000;
 
-    /** The number of origins that are kept for the waiting moves of a subscription: the first ones, and the last. */
-    private static final int MAX_ORIGINS = 8;
-
     private static final long MAX_CACHE_BYTES = 8L << 20;
     private static final int ACCOUNT_BYTES = 200;
 
@@ -73,23 +67,6 @@ public final class RetainedMoves implements MoveListener {
             "too_costly",
             ReasonCode.QUOTA_EXCEEDED,
             "the session has ended because a move has to test too many retained messages; use fewer or smaller geofences");
-
-    /**
-     * The moves of one subscription that have not been searched yet.
-     *
-     * @param origins the places that the subscription has left
-     * @param copies the {@link RecentCopies#count} at the last move
-     * @param isJitter whether all moves are so short that the subscriber may only have seemed to be elsewhere
-     */
-    private record Trail(List<Move.Place> origins, long copies, boolean isJitter) {
-
-        Trail followedBy(Trail next) {
-            List<Move.Place> all = Stream.concat(origins.stream().limit(MAX_ORIGINS - 1), next.origins.stream())
-                    .limit(MAX_ORIGINS)
-                    .toList();
-            return new Trail(all, Math.max(copies, next.copies), isJitter && next.isJitter);
-        }
-    }
 
     private record Pending(Move move, Trail trail) {}
 
@@ -111,17 +88,8 @@ public final class RetainedMoves implements MoveListener {
             MAX_CACHE_BYTES,
             (account, quota) -> ACCOUNT_BYTES + account.client().length());
 
-    /** The moves that have not been searched yet, by client id. */
-    private final Map<String, Map<Subscription.Key, Trail>> waiting = new HashMap<>();
-
-    /**
-     * The moves that restored sessions may have made, by client id. They wait until the session has caught up. Their
-     * messages may have matched all along, so the session must not skip the older versions.
-     */
-    private final Map<String, Map<Subscription.Key, Trail>> assumed = new HashMap<>();
-
-    /** The clients whose last search is still running or sending, each with the future of that search. */
-    private final Map<String, CompletableFuture<Void>> busy = new HashMap<>();
+    /** The queues by client id. Each tick removes the idle ones. */
+    private final Map<String, MoveQueue> queues = new HashMap<>();
 
     /** @param searcher runs the searches that would take too long for the edge loop */
     RetainedMoves(
@@ -185,7 +153,8 @@ public final class RetainedMoves implements MoveListener {
         }
         boolean isJitter = isJitter(from, to);
         for (Subscription each : subscriptions.ofClient(client)) {
-            add(waiting, each.key(), new Trail(List.of(placeOf(each, from)), copiesAtMove, isJitter));
+            var trail = new Trail(List.of(placeOf(each, from)), copiesAtMove, isJitter);
+            queueOf(client).add(each.key(), trail, /* isAssumed= */ false);
         }
         long copies = senders.copies().count();
         search(client, NANOS_PER_MOVE);
@@ -203,7 +172,8 @@ public final class RetainedMoves implements MoveListener {
         var unused = routed.whenComplete((done, failure) -> {
             versions.subscriberMoved();
             if (!places.isEmpty()) {
-                add(from == null && clients.of(client).isCatchingUp() ? assumed : waiting, follower.key(), trail);
+                boolean isAssumed = from == null && clients.of(client).isCatchingUp();
+                queueOf(client).add(follower.key(), trail, isAssumed);
                 search(client, NANOS_PER_MOVE);
             }
         });
@@ -213,8 +183,8 @@ public final class RetainedMoves implements MoveListener {
         return from != null && new Circle(from, JITTER_METRES).covers(to);
     }
 
-    private static void add(Map<String, Map<Subscription.Key, Trail>> trails, Subscription.Key key, Trail trail) {
-        trails.computeIfAbsent(key.client(), first -> new LinkedHashMap<>(2)).merge(key, trail, Trail::followedBy);
+    private MoveQueue queueOf(String client) {
+        return queues.computeIfAbsent(client, first -> new MoveQueue());
     }
 
     /** The entities that the session follows may have moved while no edge had the session. */
@@ -232,17 +202,14 @@ public final class RetainedMoves implements MoveListener {
     private void assumeMoves(String client, Predicate<Subscription> mayHaveMoved) {
         if (!places.isEmpty()) {
             var trail = new Trail(List.of(NOWHERE), senders.copies().count(), /* isJitter= */ false);
-            subscriptions.ofClient(client).stream()
-                    .filter(mayHaveMoved)
-                    .forEach(each -> add(assumed, each.key(), trail));
+            subscriptions.ofClient(client).stream().filter(mayHaveMoved).forEach(each -> queueOf(client)
+                    .add(each.key(), trail, /* isAssumed= */ true));
         }
     }
 
     @Override
     public void removed(String client) {
-        assumed.remove(client);
-        waiting.remove(client);
-        busy.remove(client);
+        queues.remove(client);
     }
 
     private Move.Place placeOf(Subscription subscription, @Nullable Location location) {
@@ -254,16 +221,14 @@ public final class RetainedMoves implements MoveListener {
 
     /** Searches for the moves that had to wait. Must be called at each tick. */
     void searchWaiting() {
-        for (String client : List.copyOf(assumed.keySet())) {
-            if (!clients.of(client).isCatchingUp()) {
-                Objects.requireNonNull(assumed.remove(client)).forEach((key, trail) -> add(waiting, key, trail));
-            }
-        }
-        List.copyOf(waiting.keySet()).forEach(client -> search(client, 0));
+        queues.values().removeIf(MoveQueue::isIdle);
+        List.copyOf(queues.keySet()).forEach(client -> search(client, 0));
     }
 
     private void search(String client, long earnedNanos) {
-        if (!waiting.containsKey(client) || busy.containsKey(client)) {
+        MoveQueue queue = queues.get(client);
+        boolean isCatchingUp = clients.of(client).isCatchingUp();
+        if (queue == null || !queue.hasDueMoves(isCatchingUp)) {
             return;
         }
         CpuQuotas.Quota quota = quotaOf(client);
@@ -271,17 +236,12 @@ public final class RetainedMoves implements MoveListener {
         if (!quota.tryStart(0)) {
             return;
         }
-        List<Pending> moves = takeMoves(client);
-        Optional<CompletableFuture<Void>> sentAtOnce = tryFind(
-                        moves, MAX_LOOP_MESSAGES / Math.max(1, moves.size()), MAX_LOOP_STEPS)
-                .map(found -> allOf(found.stream().map(this::send).toList()));
+        List<Pending> moves = movesOf(client, queue.takeDueMoves(isCatchingUp));
+        Optional<List<Found>> found = tryFind(moves, MAX_LOOP_MESSAGES / Math.max(1, moves.size()), MAX_LOOP_STEPS);
+        found.ifPresent(all -> all.forEach(each -> queue.waitFor(send(each))));
         quota.stop();
-        CompletableFuture<Void> sent = sentAtOnce.orElseGet(
-                () -> CompletableFuture.supplyAsync(() -> searchLong(client, moves, quota), searcher)
-                        .thenComposeAsync(Supplier::get, loop));
-        if (!sent.isDone()) {
-            busy.put(client, sent);
-            EdgeLoop.watch(sent.thenRun(() -> busy.remove(client, sent)));
+        if (found.isEmpty()) {
+            new LongSearch(client, queue, moves, quota).start();
         }
     }
 
@@ -295,10 +255,10 @@ public final class RetainedMoves implements MoveListener {
         return quota;
     }
 
-    private List<Pending> takeMoves(String client) {
+    private List<Pending> movesOf(String client, Map<Subscription.Key, Trail> trails) {
         Location location = subscriptions.locations().of(client);
         List<Pending> moves = new ArrayList<>();
-        Objects.requireNonNull(waiting.remove(client)).forEach((key, trail) -> {
+        trails.forEach((key, trail) -> {
             Subscription subscription = subscriptions.get(key);
             if (subscription != null && Move.concerns(subscription)) {
                 moves.add(new Pending(new Move(subscription, trail.origins(), placeOf(subscription, location)), trail));
@@ -321,42 +281,6 @@ public final class RetainedMoves implements MoveListener {
         return Optional.of(found);
     }
 
-    /** Searches on the other thread, and returns the task with which the edge loop continues. */
-    private Supplier<CompletableFuture<Void>> searchLong(String client, List<Pending> moves, CpuQuotas.Quota quota) {
-        // Other clients of the same user may have emptied its reserve while this search was queued.
-        if (!quota.tryStart(LONG_SEARCH_NANOS)) {
-            return () -> {
-                moves.forEach(each -> add(waiting, each.move().subscription().key(), each.trail()));
-                return completedFuture(null);
-            };
-        }
-        Optional<List<Found>> found = tryFind(moves, Integer.MAX_VALUE, MAX_STEPS);
-        quota.stop();
-        return () -> {
-            if (found.isEmpty() && subscriptions.isSubscriber(client)) {
-                clients.abort(client, TOO_COSTLY);
-            }
-            return sendInTurn(found.orElse(List.of()), quota);
-        };
-    }
-
-    /** Serves each subscription in a task of its own, so that other clients are served in between. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
-    private CompletableFuture<Void> sendInTurn(List<Found> found, CpuQuotas.Quota quota) {
-        List<CompletableFuture<Void>> sent = new ArrayList<>();
-        CompletableFuture<?> turn = completedFuture(null);
-        for (Found each : found) {
-            var begun = turn.thenApplyAsync(previous -> quota.charge(() -> send(each)), loop);
-            sent.add(begun.thenCompose(sending -> sending));
-            turn = begun;
-        }
-        return allOf(sent);
-    }
-
-    private static CompletableFuture<Void> allOf(List<CompletableFuture<Void>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
-    }
-
     /**
      * Sends the found messages, except those that the subscription has been given since its move. After jitter it also
      * does not get those that it has been given before, unless such a copy may have been dropped.
@@ -374,5 +298,60 @@ public final class RetainedMoves implements MoveListener {
                                 .filter(given -> given.number() > since
                                         || (isJitter && clients.of(client).isCurrent(given.connection())))
                                 .isEmpty());
+    }
+
+    /** A search that is too long for the edge loop. The client's queue waits for each of its steps. */
+    private final class LongSearch {
+
+        private final String client;
+        private final MoveQueue queue;
+        private final List<Pending> moves;
+        private final CpuQuotas.Quota quota;
+        private boolean isOverQuota;
+        private Optional<List<Found>> found = Optional.empty();
+
+        LongSearch(String client, MoveQueue queue, List<Pending> moves, CpuQuotas.Quota quota) {
+            this.client = client;
+            this.queue = queue;
+            this.moves = moves;
+            this.quota = quota;
+        }
+
+        void start() {
+            queue.waitFor(CompletableFuture.runAsync(this::find, searcher).thenRunAsync(this::finish, loop));
+        }
+
+        /** Runs on the other thread. */
+        private void find() {
+            // Other clients of the same user may have emptied its reserve while this search was queued.
+            isOverQuota = !quota.tryStart(LONG_SEARCH_NANOS);
+            if (!isOverQuota) {
+                found = tryFind(moves, Integer.MAX_VALUE, MAX_STEPS);
+                quota.stop();
+            }
+        }
+
+        private void finish() {
+            if (isOverQuota) {
+                moves.forEach(
+                        each -> queue.add(each.move().subscription().key(), each.trail(), /* isAssumed= */ false));
+            } else if (found.isPresent()) {
+                sendInTurn(found.get().iterator());
+            } else if (subscriptions.isSubscriber(client)) {
+                clients.abort(client, TOO_COSTLY);
+            }
+        }
+
+        /** Serves each subscription in a task of its own, so that other clients are served in between. */
+        private void sendInTurn(Iterator<Found> rest) {
+            if (rest.hasNext()) {
+                queue.waitFor(CompletableFuture.runAsync(() -> sendNext(rest), loop));
+            }
+        }
+
+        private void sendNext(Iterator<Found> rest) {
+            queue.waitFor(quota.charge(() -> send(rest.next())));
+            sendInTurn(rest);
+        }
     }
 }
