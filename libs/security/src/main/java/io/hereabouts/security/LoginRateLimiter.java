@@ -16,7 +16,7 @@ final class LoginRateLimiter {
     private final int burst;
     private final long intervalMillis;
 
-    /** The time at which each key has its whole burst again. */
+    /** The time at which each key has its whole burst again. Caffeine could forget the key that has just failed. */
     private final Map<String, Long> refilledAt = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {

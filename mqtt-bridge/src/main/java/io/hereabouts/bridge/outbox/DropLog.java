@@ -1,7 +1,10 @@
 package io.hereabouts.bridge.outbox;
 
-import io.hereabouts.bridge.runtime.LruCache;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.schemas.mqtt.DropReason;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,23 +12,26 @@ import org.slf4j.LoggerFactory;
 final class DropLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(DropLog.class);
-    private static final long INTERVAL_MILLIS = 60_000;
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final long MAX_BYTES = 2L << 20;
     private static final int ENTRY_BYTES = 120;
     private static final int MAX_LOGGED_CHARACTERS = 200;
 
-    private final LruCache<String, Long> loggedAt =
-            new LruCache<>(MAX_BYTES, (receiver, at) -> ENTRY_BYTES + 2 * receiver.length());
+    /** The receivers that were logged within the interval. The calling thread evicts, so no thread is started. */
+    private final Cache<String, Boolean> logged = Caffeine.newBuilder()
+            .expireAfterWrite(INTERVAL)
+            .maximumWeight(CacheBounds.effective(MAX_BYTES))
+            .<String, Boolean>weigher((receiver, unused) -> ENTRY_BYTES + 2 * receiver.length())
+            .executor(Runnable::run)
+            .build();
 
     /**
      * Logs a warning about a dropped message, unless one was logged for this receiver within the last minute.
      *
      * @param receiver a client id or a shared subscription
      */
-    synchronized void dropped(String receiver, DropReason reason, String cause, long now) {
-        Long last = loggedAt.get(receiver);
-        if (last == null || now - last >= INTERVAL_MILLIS) {
-            loggedAt.put(receiver, now);
+    void dropped(String receiver, DropReason reason, String cause) {
+        if (logged.asMap().putIfAbsent(receiver, true) == null) {
             LOG.warn(
                     "Dropping messages for {} as {}: {}",
                     receiver.substring(0, Math.min(receiver.length(), MAX_LOGGED_CHARACTERS)),

@@ -414,7 +414,7 @@ public final class Outboxes {
             outbox.markCopyRemoved();
         }
         metrics.dropped(reason, qos);
-        log.dropped(client, reason, cause, clock.millis());
+        log.dropped(client, reason, cause);
     }
 
     /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Callers rely on finding the entries that were added last, such as a geofence whose parsing has just been charged
  * to a client. Caffeine does not promise that: when it is full, it rejects a new entry unless that has been used more
- * often than an old entry.
+ * often than an old entry. Use Caffeine for a cache that may lose any entry.
  */
 public final class LruCache<K, V> {
 
