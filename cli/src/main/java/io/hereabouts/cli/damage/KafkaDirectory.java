@@ -3,6 +3,7 @@ package io.hereabouts.cli.damage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
@@ -90,8 +91,9 @@ public final class KafkaDirectory {
         List<String> losses = inspected.losses();
         if (!losses.isEmpty()) {
             throw new IOException("its data is damaged, and nothing has been changed. Restore " + BACKUP
-                    + ", or give up these records with 'hereabouts repair --set data="
-                    + inspected.directory.getParent() + "' and the other settings of 'up':"
+                    + ", or give up these records with this command and the other settings of 'up':"
+                    + "\n  hereabouts repair --set " + ShellWords.quote("data=" + inspected.directory.getParent())
+                    + "\nThe records are:"
                     + losses.stream()
                             .limit(MAX_LISTED)
                             .map(loss -> "\n  - "

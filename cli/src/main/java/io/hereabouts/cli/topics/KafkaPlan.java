@@ -1,5 +1,6 @@
 package io.hereabouts.cli.topics;
 
+import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.util.ArrayList;
@@ -148,8 +149,8 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         }
         for (Acl acl : acls) {
             lines.addAll(List.of("", "# " + acl.purpose()));
-            String name = acl.resource().equals("cluster") ? "" : " " + quote(acl.name());
-            lines.add("kafka-acls.sh \"$@\" --add --allow-principal " + quote(principal)
+            String name = acl.resource().equals("cluster") ? "" : " " + ShellWords.quote(acl.name());
+            lines.add("kafka-acls.sh \"$@\" --add --allow-principal " + ShellWords.quote(principal)
                     + join(acl.operations(), " --operation ") + " --" + acl.resource() + name
                     + " --resource-pattern-type " + acl.pattern());
         }
@@ -166,9 +167,5 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
     /** Returns the items as one text, with {@code before} in front of each. */
     private static String join(Collection<?> items, String before) {
         return items.stream().map(item -> before + item).collect(Collectors.joining());
-    }
-
-    private static String quote(String word) {
-        return word.matches("[\\w.:=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -4,6 +4,7 @@ import io.hereabouts.cli.common.HeaderFileOption;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.table.TableSample;
 import io.hereabouts.world.importing.CategoryRule;
 import io.hereabouts.world.importing.ImportRules;
@@ -243,7 +244,7 @@ final class ImportOptions {
         String guessed = guess.choices().values().entrySet().stream()
                 .filter(choice -> !given.hasAny(choice.getKey()))
                 .map(choice -> "--" + choice.getKey().key()
-                        + (choice.getKey().isFlag() ? "" : " " + quoted(choice.getValue())))
+                        + (choice.getKey().isFlag() ? "" : " " + ShellWords.quote(choice.getValue())))
                 .collect(Collectors.joining(" "));
         if (guess.problem().isPresent()) {
             throw new InputException(file + ": " + guess.problem().get()
@@ -277,14 +278,9 @@ final class ImportOptions {
         if (new TableSample.LonLat(lon, lat).seemsSwapped()) {
             spec.commandLine()
                     .getErr()
-                    .println("warning: --lon " + quoted(lon) + " and --lat " + quoted(lat)
+                    .println("warning: --lon " + ShellWords.quote(lon) + " and --lat " + ShellWords.quote(lat)
                             + " seem to be swapped; --lon names the column with the longitude (east or west)");
         }
-    }
-
-    /** Returns the value in quotes if a POSIX shell needs them, and otherwise unchanged. */
-    private static String quoted(String value) {
-        return value.matches("[\\w/.,:-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 
     private ImportRules rules(ImportChoices choices, @Nullable CategoryRule mapping) {

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,8 +30,12 @@ class KafkaDirectoryIT {
     private static final String METADATA = "__cluster_metadata-0";
     private static final TopicCatalogue TOPICS = TopicCatalogue.withPartitions(1);
 
-    @TempDir
-    Path directory;
+    private Path directory;
+
+    @BeforeEach
+    void createTheDirectory(@TempDir Path parent) throws IOException {
+        directory = Files.createDirectories(parent.resolve("my data/kafka"));
+    }
 
     @Test
     void shouldTellDamageFromCompactionRetentionAndSnapshots(@TempDir Path backup) throws Exception {
@@ -39,6 +44,14 @@ class KafkaDirectoryIT {
         }
         KafkaDirectory.recordChecksums(directory);
         assertThat(KafkaDirectory.inspectAll(directory).losses()).isEmpty();
+
+        List<Path> segments = files("recreated-0", ".log");
+        Path segment = segments.get(segments.size() - 1);
+        byte[] intact = Files.readAllBytes(segment);
+        Files.write(segment, new byte[intact.length]);
+        assertThatThrownBy(() -> KafkaDirectory.prepareForStart(directory, TOPICS))
+                .hasMessageContaining("hereabouts repair --set 'data=" + directory.getParent() + "'\n");
+        Files.write(segment, intact);
 
         List<Path> snapshots = files(METADATA, ".checkpoint");
         Files.write(snapshots.get(snapshots.size() - 1), new byte[0]);
