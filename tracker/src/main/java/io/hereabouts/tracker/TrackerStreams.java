@@ -137,10 +137,10 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
     public void close() {
         CloseOptions options = CloseOptions.timeout(CLOSE_TIMEOUT)
                 .withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP);
-        if (streams.close(options)) {
-            DamagedStores.markClosed(directory);
-        } else {
+        if (!streams.close(options)) {
             LOG.warn("The tracker's stream threads did not stop within {} s", CLOSE_TIMEOUT.toSeconds());
+        } else if (failure == null) {
+            DamagedStores.markClosed(directory);
         }
         clock.close();
     }

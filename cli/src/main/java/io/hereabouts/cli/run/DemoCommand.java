@@ -8,6 +8,7 @@ import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cli.launcher.StartException;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.TemporaryFiles;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -115,7 +115,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             try {
-                Utils.delete(directory.toFile());
+                Directories.delete(directory);
             } finally {
                 shutdown.complete();
             }

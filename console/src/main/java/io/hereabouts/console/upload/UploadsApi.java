@@ -6,6 +6,7 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.WorldChanges;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,7 +231,7 @@ public final class UploadsApi implements AutoCloseable {
         } catch (UntrustedGisFile.GisLimitException e) {
             throw new HttpStatusException(413, e.getMessage() + " " + commandFor(upload));
         } finally {
-            Utils.delete(directory.toFile());
+            Directories.delete(directory);
         }
     }
 

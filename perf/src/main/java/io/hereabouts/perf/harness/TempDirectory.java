@@ -1,9 +1,9 @@
 package io.hereabouts.perf.harness;
 
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ public final class TempDirectory implements AutoCloseable {
 
     /** Deletes a directory recursively. */
     public static void delete(Path directory) throws IOException {
-        Utils.delete(directory.toFile());
+        Directories.delete(directory);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.store;
 
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -8,9 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.errors.ProcessorStateException;
-import org.apache.kafka.streams.state.internals.OffsetCheckpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -44,7 +43,8 @@ public final class DamagedStores {
      * be read. The caller must hold Kafka Streams' lock on the directory, and no store may be open.
      *
      * <p>Deletes all stores unless {@link #markClosed} has followed the previous call. After a crash, Kafka Streams
-     * would keep the stores of standby tasks, although a power cut can have truncated their changelog.
+     * would keep the stores of standby tasks, although a power cut can have truncated their changelog. After a failure
+     * of Kafka Streams, the cause may be a damaged file of its own, which this class cannot verify.
      *
      * @throws ProcessorStateException if a directory cannot be listed or deleted
      */
@@ -52,18 +52,20 @@ public final class DamagedStores {
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(application, "[0-9]*_[0-9]*")) {
             boolean hasCrashed = !application.resolve(OPEN).toFile().createNewFile();
             for (Path task : tasks) {
-                if (hasCrashed) {
-                    Utils.delete(task.toFile());
+                Path store = task.resolve("rocksdb").resolve(TopicCatalogue.TRACKER_STORE);
+                // Without its store, a task must not keep the offset up to which it has applied the changelog.
+                if (hasCrashed || !Files.exists(store)) {
+                    Directories.delete(task);
                     continue;
                 }
                 try {
-                    verify(task);
-                } catch (RocksDBException | IOException | IllegalArgumentException e) {
+                    verify(store);
+                } catch (RocksDBException | IOException e) {
                     LOG.warn(
                             "The state store in {} is unreadable, so the tracker rebuilds it from its changelog: {}",
                             task,
                             e.toString());
-                    Utils.delete(task.toFile());
+                    Directories.delete(task);
                 }
             }
         } catch (IOException e) {
@@ -71,19 +73,12 @@ public final class DamagedStores {
         }
     }
 
-    /** Notes that Kafka Streams has closed the stores. If that fails, the next start only rebuilds them. */
+    /** Notes that Kafka Streams has stopped without a failure. If that fails, the next start only rebuilds the stores. */
     public static void markClosed(Path application) {
         var unused = application.resolve(OPEN).toFile().delete();
     }
 
-    private static void verify(Path task) throws RocksDBException, IOException {
-        boolean hasOffsets = !new OffsetCheckpoint(task.resolve(".checkpoint").toFile())
-                .read()
-                .isEmpty();
-        Path store = task.resolve("rocksdb").resolve(TopicCatalogue.TRACKER_STORE);
-        if (!hasOffsets && !Files.exists(store)) {
-            return;
-        }
+    private static void verify(Path store) throws RocksDBException, IOException {
         try (Options options = new Options();
                 DBOptions databaseOptions = new DBOptions();
                 ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
@@ -97,7 +92,7 @@ public final class DamagedStores {
             try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles);
                     Stream<Path> files = Files.list(store)) {
                 database.verifyChecksum();
-                // RocksDB accepts a truncated MANIFEST, but the store is then older than its checkpoint says.
+                // RocksDB accepts a truncated MANIFEST, but the store is then older than Kafka Streams assumes.
                 long tables =
                         files.filter(file -> file.toString().endsWith(".sst")).count();
                 if (tables > database.getLiveFilesMetaData().size()) {

@@ -3,6 +3,7 @@ package io.hereabouts.tracker.store;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.kafka.TransactionInspector;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -24,14 +25,16 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Discards the parts of Kafka Streams' state directory that no longer match Kafka after a log truncation or a
- * partition expansion: the stores, and the process id, from which Kafka Streams derives its transactional ids. Not
- * thread-safe.
+ * partition expansion: the stores, and the process id, from which Kafka Streams derives its transactional ids.
+ *
+ * <p>Kafka Streams notices neither case. A store would keep entities that its changelog has lost, and no commit would
+ * succeed with a transactional id that Kafka can no longer complete. No public API replaces the process id, so {@code
+ * DamagedStoreIT} checks the name of its file. Not thread-safe.
  */
 public final class LocalState implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
@@ -108,8 +111,7 @@ public final class LocalState implements AutoCloseable {
                 var position = new OffsetAndMetadata(saved.offset(), Optional.of(saved.leaderEpoch()), "");
                 if (end == null || reader.validate(partition, position, end) < saved.offset()) {
                     LOG.warn("Kafka has lost the end of {}, so the tracker rebuilds its state store", partition);
-                    Utils.delete(
-                            directory(topics).resolve("0_" + saved.partition()).toFile());
+                    Directories.delete(directory(topics).resolve("0_" + saved.partition()));
                 }
             }
             Files.delete(file);
@@ -132,7 +134,7 @@ public final class LocalState implements AutoCloseable {
                 .listFiles((parent, name) -> names.matcher(name).matches() && !name.equals(topics.trackerGroup()));
         for (File other : others == null ? new File[0] : others) {
             try {
-                Utils.delete(other);
+                Directories.delete(other.toPath());
             } catch (IOException e) {
                 LOG.warn("Cannot delete the unused state stores in {}: {}", other, e.toString());
             }

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.world;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.tracker.store.SharedRocksDbMemory;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.utils.Utils;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -103,7 +103,7 @@ final class WorldCopy implements AutoCloseable {
 
     static void delete(Path directory) {
         try {
-            Utils.delete(directory.toFile());
+            Directories.delete(directory);
         } catch (IOException e) {
             LOG.warn("Cannot delete {}: {}", directory, e.toString());
         }

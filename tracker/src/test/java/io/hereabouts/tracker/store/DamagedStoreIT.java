@@ -63,7 +63,6 @@ class DamagedStoreIT {
                 return bytes;
             });
             Files.delete(files(tasks.resolve("0_5"), ".sst").get(0));
-            change(tasks.resolve("0_6"), ".checkpoint", bytes -> GARBAGE);
             Utils.delete(tasks.resolve("0_8/rocksdb").toFile());
             Path intact = Files.createFile(tasks.resolve("0_7/intact"));
             Path otherGeneration = tasks.resolveSibling(tasks.getFileName() + ".g2");
@@ -77,6 +76,14 @@ class DamagedStoreIT {
             runUntilAllEntitiesAreStored(config);
 
             assertThat(intact).as("no store is kept after a crash").doesNotExist();
+
+            // Kafka Streams fails on a damaged file of its own, so the tracker must start again without that file.
+            try (Stream<Path> ofKafkaStreams = Files.list(tasks.resolve("0_6"))) {
+                for (Path file : ofKafkaStreams.filter(Files::isRegularFile).toList()) {
+                    Files.write(file, GARBAGE);
+                }
+            }
+            runUntilAllEntitiesAreStored(config);
         }
     }
 
@@ -85,9 +92,6 @@ class DamagedStoreIT {
         String group = config.topics().trackerGroup();
         Path tasks = config.stateDirectory().resolve(group);
         assertThat(tasks.resolve("stores-open")).exists();
-        assertThat(tasks.resolve("0_7/.checkpoint"))
-                .as("a checkpoint would keep uncommitted state after a crash (KAFKA-20685)")
-                .doesNotExist();
         String process = new ObjectMapper()
                 .readTree(tasks.resolve("kafka-streams-process-metadata").toFile())
                 .path("processId")

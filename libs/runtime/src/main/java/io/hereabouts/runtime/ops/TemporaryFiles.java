@@ -10,7 +10,6 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +62,7 @@ public final class TemporaryFiles {
             if (name.matches()
                     && hasEnded(Long.parseLong(name.group(1)), name.group(2))
                     && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user)) {
-                Utils.delete(path.toFile());
+                Directories.delete(path);
             }
         } catch (IOException e) {
             // Another process can be deleting the same files.
