@@ -3,6 +3,7 @@
 # Apply the whole file, or copy the rules that you need. The console and 'doctor' offer a rule of this file if it reads
 # a device's message, and show its comment that begins with "Check". Tests apply each rule to its sample, which consists
 # of a topic name and a payload. A rule with 'to' publishes on readings/<entity>, so the publisher needs a grant there.
+# In 'fields', null removes a value that has become unknown, whereas a field that the message lacks keeps its value.
 publish:
   ## The Things Stack
   # The fields are those of the device's payload formatter, or else the raw payload in Base64. The position is from the
@@ -145,7 +146,7 @@ publish:
     fields: {speed: "item['position.speed']", heading: "item['position.direction']", parameters: item}
 
   ## OwnTracks
-  # The rule cannot read encrypted payloads.
+  # The rule cannot read encrypted payloads. A phone that has stopped often sends no 'vel' and no 'cog'.
   # Check "entity": if a user has several devices, write phone/{user}/{device}.
   # Sample: owntracks/ann/pixel {"_type": "location", "lat": 49.4, "lon": 8.6, "acc": 12, "tst": 1709288100,
   #   "batt": 80, "vel": 4, "cog": 90, "alt": 110}
@@ -156,7 +157,11 @@ publish:
     locates-client: true
     location: {lon: /lon, lat: /lat, accuracy: /acc}
     time: /tst
-    fields: {battery: 'payload.batt >= 0 ? payload.batt : null', speed: /vel, heading: /cog, altitude: /alt}
+    fields:
+      battery: 'payload.batt >= 0 ? payload.batt : null'
+      speed: 'has(payload.vel) && payload.vel >= 0 ? payload.vel : null'
+      heading: 'has(payload.cog) && payload.cog >= 0 ? payload.cog : null'
+      altitude: 'has(payload.alt) ? payload.alt : null'
   # The longer topic names have commands, and the positions of places.
   # Sample: owntracks/ann/pixel/waypoint
   - {topic: 'owntracks/+/+/+'}
@@ -198,9 +203,9 @@ publish:
     time: >-
       has(item.vehicle.timestamp) && item.vehicle.timestamp > 0 ? item.vehicle.timestamp : payload.header.timestamp
     fields:
-      speed: item.vehicle.position.speed
-      heading: item.vehicle.position.bearing
-      route: item.vehicle.trip.route_id
+      speed: 'has(item.vehicle.position.speed) ? item.vehicle.position.speed : null'
+      heading: 'has(item.vehicle.position.bearing) ? item.vehicle.position.bearing : null'
+      route: 'has(item.vehicle.trip) && has(item.vehicle.trip.route_id) ? item.vehicle.trip.route_id : null'
 
   ## GBFS 2 and 3, stations
   # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
@@ -283,8 +288,8 @@ publish:
       '20' + item[8].substring(4) + '-' + item[8].substring(2, 4) + '-' + item[8].substring(0, 2)
       + 'T' + item[0].substring(0, 2) + ':' + item[0].substring(2, 4) + ':' + item[0].substring(4) + 'Z'
     fields:
-      knots: "item[1] == 'A' ? dyn(double(item[6])) : null"
-      heading: "item[1] == 'A' ? dyn(double(item[7])) : null"
+      knots: "item[1] == 'A' && item[6] != '' ? dyn(double(item[6])) : null"
+      heading: "item[1] == 'A' && item[7] != '' ? dyn(double(item[7])) : null"
 
   ## Meshtastic, JSON
   # Chat is left out, and so are waypoints, which have the key 'expire' and the position of another place. Each gateway
@@ -441,7 +446,8 @@ publish:
     time: item.timestamp
     fields:
       knots: >-
-        has(item.coords) ? (item.coords.speed < 0 ? null : dyn(item.coords.speed * 1.94384)) : dyn(double(item.speed))
+        has(item.coords) ? (item.coords.speed < 0 ? null : dyn(item.coords.speed * 1.94384))
+        : has(item.speed) ? dyn(double(item.speed)) : null
       battery: >-
         has(item.coords) ? (item.battery.level < 0 ? null : dyn(item.battery.level * 100.0)) : dyn(double(item.batt))
       alarm: "has(item.alarm) ? item.alarm : has(item.extras) && has(item.extras.alarm) ? item.extras.alarm : ''"

@@ -87,11 +87,9 @@ public record FeedListing(
     /** Returns whether the mapping has looked for a position or for fields in an item, and has found nothing. */
     private static boolean isBlank(Derived derived) {
         Metadata read = derived.metadata();
-        ByteBuffer json = derived.payload();
-        boolean hasFields = json.remaining() > "{}".length() && json.get(json.position()) == '{';
         boolean hasLooked = read.missing().containsKey("location")
                 || !derived.missingFields().isEmpty();
-        return hasLooked && !hasFields && read.location() == null;
+        return hasLooked && !derived.hasValues() && read.location() == null;
     }
 
     private static @Nullable Problem problemOf(Derived derived) {

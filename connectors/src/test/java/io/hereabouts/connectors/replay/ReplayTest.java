@@ -42,7 +42,7 @@ class ReplayTest extends InMemoryReplay {
         assertThat(first.getQos()).isEqualTo(1);
         assertThat(first.getPublicationId()).matches("[0-9a-f]{32}");
         assertThat(text(sink.sent.get(1).publication()))
-                .isEqualTo("{\"time\":\"2024-03-01T00:00:00Z\",\"q\":7,\"v\":48.5}");
+                .isEqualTo("{\"time\":\"2024-03-01T00:00:00Z\",\"q\":7,\"v\":48.5,\"ort\":null}");
         assertThat(report.lines()).isEqualTo(3);
         assertThat(report.sent()).isEqualTo(2);
         assertThat(report.acknowledged()).isEqualTo(2);
@@ -147,7 +147,7 @@ class ReplayTest extends InMemoryReplay {
         assertThat(sink.sent)
                 .extracting(s -> s.entity() + " " + text(s.publication()))
                 .containsExactly(
-                        "s/42 {\"time\":\"2023-11-14T22:13:20.500Z\",\"id\":\"42\"}",
+                        "s/42 {\"time\":\"2023-11-14T22:13:20.500Z\",\"id\":\"42\",\"speed\":null}",
                         "s/42 {\"time\":\"2023-11-14T22:13:21Z\",\"id\":\"42\",\"speed\":57.10,\"unit\":\"km/h\",\"tags\":[1,2]}",
                         "s/42 {\"time\":\"2023-11-14T22:13:22Z\",\"id\":\"42\",\"speed\":\"57\"}");
         assertThat(bad).hasSize(5);

@@ -207,11 +207,16 @@ final class SeriesSearch {
     private @Nullable Point pointOf(ResultSet row) throws SQLException {
         Area area = messages.area();
         if (area != null && row.getObject(2) == null) {
-            return null;
+            // A message without a location sets no value in an area, but it can remove one.
+            Point point = pointAnywhereOf(row);
+            return point == null || point.hasValue() ? null : point;
         }
-        if (area != null && !area.covers(new Location(row.getDouble(2), row.getDouble(3)))) {
-            return point(row, Double.NaN, null);
-        }
+        return area == null || area.covers(new Location(row.getDouble(2), row.getDouble(3)))
+                ? pointAnywhereOf(row)
+                : point(row, Double.NaN, null);
+    }
+
+    private @Nullable Point pointAnywhereOf(ResultSet row) throws SQLException {
         String topic = requireNonNull(row.getString(6));
         TopicFilter filter = messages.topic();
         if (filter != null && !filter.matches(topic)) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -201,23 +202,39 @@ final class SnapshotSearch {
         }
     }
 
+    /** Reads the older messages of the entities that have no fix in the range, but have one shortly before it. */
     private void readOlderFixes(List<String> entities) throws SQLException {
         Instant from = Comparators.min(selection.at().minus(MAX_FIX_AGE), range.from());
         List<MessageSegment> segments = new ArrayList<>(MessageSegment.during(sql, new TimeRange(from, range.from())));
+        segments.removeIf(segment -> !segment.hasShapes());
         segments.sort(Comparator.comparing(MessageSegment::last).reversed());
+        Set<String> parked = new HashSet<>();
         for (MessageSegment segment : segments) {
             List<String> lacking = entities.stream()
                     .filter(entity ->
                             state(new Source(entity, segment.replayed())).lacksFix())
                     .toList();
-            if (segment.hasShapes() && !lacking.isEmpty()) {
-                Kinds fixes = new Kinds(segment.table(), "shape", "shape < 0", "kafka_offset");
-                sql.scan(lastOfEach(fixes, MESSAGE_COLUMNS, lacking, from).then("ORDER BY kafka_offset"), row -> {
-                    addMessage(segment, row);
-                    return true;
-                });
-            }
+            parked.addAll(readLastOfShapes(segment, "shape < 0", lacking, from));
         }
+        // An old fix brings its values, which a later message without a fix may have removed or replaced.
+        for (MessageSegment segment : segments) {
+            readLastOfShapes(segment, "true", List.copyOf(parked), from);
+        }
+    }
+
+    /** Adds the last message of each shape that meets a condition, and returns the entities that have one. */
+    private Set<String> readLastOfShapes(MessageSegment segment, String condition, List<String> entities, Instant from)
+            throws SQLException {
+        Set<String> found = new HashSet<>();
+        if (!entities.isEmpty()) {
+            Kinds shapes = new Kinds(segment.table(), "shape", condition, "kafka_offset");
+            sql.scan(lastOfEach(shapes, MESSAGE_COLUMNS, entities, from).then("ORDER BY kafka_offset"), row -> {
+                addMessage(segment, row);
+                Optional.ofNullable(row.getString(1)).ifPresent(found::add);
+                return true;
+            });
+        }
+        return found;
     }
 
     private void readNewestMessages(MessageSegment segment, String entity) throws SQLException {

@@ -3,6 +3,7 @@ package io.hereabouts.history;
 import static io.hereabouts.history.Publications.event;
 import static io.hereabouts.history.Publications.fix;
 import static io.hereabouts.history.Publications.replayed;
+import static io.hereabouts.history.Publications.unlocated;
 import static io.hereabouts.history.SeriesKind.COUNTER;
 import static io.hereabouts.history.SeriesKind.LEVEL;
 import static io.hereabouts.schemas.mqtt.TrackerTopics.AGGREGATES;
@@ -476,6 +477,21 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldEndALevelInAnAreaAtANullWithoutALocation() throws Exception {
+        Partition log = new Partition();
+        report(log, "fleet/7", 0, "{'knots': 18.5}");
+        log.add(minute(10), VAN, unlocated("fleet/7", minute(10), "{\"knots\": 3}"));
+        log.add(minute(20), VAN, unlocated("fleet/7", minute(20), "{\"knots\": null}"));
+        log.recordWith(FLEET);
+
+        var inArea =
+                new MessageSelection(new TimeRange(NOON, minute(60)), null, new Circle(new Location(1, 0), 500), null);
+        assertThat(queries.series(inArea, measure("knots", LEVEL, null), HOURS, day(99))
+                        .steps())
+                .containsExactly(new LevelStep(NOON, 18.5, 18.5, 18.5, 1_200));
+    }
+
+    @Test
     void shouldSpreadTheIncreaseOfACounter() throws Exception {
         Partition log = new Partition();
         for (int i = -4; i < 8; i++) {
@@ -803,15 +819,27 @@ abstract class HistoryContract {
     void shouldKeepThePastPositionOfAParkedVanThatOnlySendsHeartbeats() throws Exception {
         Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "{}"));
         for (int n = 1; n <= 9; n++) {
-            Publication heartbeat = fix("fleet/7", day(n), 0, "{}");
-            heartbeat.put("location", null);
-            log.add(day(n), VAN, heartbeat);
+            log.add(day(n), VAN, unlocated("fleet/7", day(n), "{}"));
         }
         log.recordWith(FLEET);
 
         assertThat(requireNonNull(stateAt(day(3)).get(VAN)).getFix().getTime()).isEqualTo(NOON.toEpochMilli());
         assertThat(stateAt(queries, day(3), Duration.ofMinutes(15), null)).isEmpty();
         assertThat(requireNonNull(stateAt(day(9)).get(VAN)).getFix()).isNull();
+    }
+
+    @Test
+    void shouldNotRestoreARemovedFieldTogetherWithAnOldFix() throws Exception {
+        new Partition()
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"knots\":18.5,\"draft\":4}"))
+                .add(day(1), VAN, unlocated("fleet/7", day(1), "{\"knots\":null}"))
+                .add(day(4), VAN, unlocated("fleet/7", day(4), "{}"))
+                .recordWith(FLEET);
+
+        assertThat(List.of(day(1), day(4))).allSatisfy(at -> assertThat(
+                        requireNonNull(stateAt(at).get(VAN)).getPayloads())
+                .map(each -> UTF_8.decode(each.getPayload()).toString())
+                .containsExactly("{\"draft\":4}"));
     }
 
     @Test

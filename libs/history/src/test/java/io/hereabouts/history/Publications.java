@@ -33,6 +33,13 @@ final class Publications {
                 .build();
     }
 
+    /** Returns a live publication without a location. */
+    static Publication unlocated(String topic, Instant time, String payload) {
+        Publication publication = fix(topic, time, 0, payload);
+        publication.put("location", null);
+        return publication;
+    }
+
     /** Returns a live publication whose device has reported its time. */
     static Publication dated(String topic, Instant time, double lon, String payload) {
         Publication publication = fix(topic, time.plusMillis(20), lon, payload);

@@ -94,6 +94,17 @@ class PublishedItemsTest {
     }
 
     @Test
+    void shouldRefuseAnAnswerWithoutPositionsWhoseFieldsAreAllNull() throws Exception {
+        RowMapping optional = RowMapping.parseForFeed(
+                """
+                {each: payload, to: 'vans/{item.id}', entity: 'van/{item.id}', location: {lon: item.lon, lat: item.lat},
+                 fields: {speed: 'has(item.speed) ? item.speed : null'}}""");
+
+        assertThatThrownBy(() -> FeedListing.of(optional, "[{\"id\": 1}]".getBytes(UTF_8), now))
+                .hasMessageStartingWith("no item has a position");
+    }
+
+    @Test
     void shouldPublishAnItemAgainWhoseLastWriteIsInDoubt() throws Exception {
         FeedItem item = poll("{id: 1}").changed().get(0);
         published.put(item.key(), Entry.of(item, now).inDoubt());

@@ -29,6 +29,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
      * @param index the position of its item in the list of {@code each}, from 0; null without {@code each}
      * @param payload JSON in UTF-8
      * @param hasOwnTime whether the time was read from the item alone, and not from the list's envelope
+     * @param hasValues whether the payload is an object with a field that is not null
      * @param missingFields for each of the {@code fields} that was left out, the reason
      */
     public record Derived(
@@ -37,6 +38,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
             ByteBuffer payload,
             Metadata metadata,
             boolean hasOwnTime,
+            boolean hasValues,
             Map<String, String> missingFields) {}
 
     /**
@@ -83,6 +85,7 @@ public record Derivation(List<Derived> publications, List<Problem> problems) {
                         Map.of(),
                         null),
                 /* hasOwnTime= */ false,
+                /* hasValues= */ false,
                 Map.of());
         return new Derivation(
                 publications.stream()

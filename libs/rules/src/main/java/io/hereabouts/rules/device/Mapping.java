@@ -399,8 +399,9 @@ public final class Mapping {
         evaluation.time = metadata.time();
         Map<String, String> missingFields = new LinkedHashMap<>(0);
         LimitedBytes payload = new LimitedBytes(MAX_PAYLOAD_BYTES - evaluation.addedBytes);
+        JsonNode content = payload(evaluation, missingFields);
         try {
-            JsonMappers.PLAIN.writeValue(payload, payload(evaluation, missingFields));
+            JsonMappers.PLAIN.writeValue(payload, content);
         } catch (IOException e) {
             problems.add(new Problem(
                     index, "payload", "has more than " + MAX_PAYLOAD_BYTES + " bytes as JSON", 1, metadata.entity()));
@@ -416,6 +417,7 @@ public final class Mapping {
                 ByteBuffer.wrap(payload.bytes.toByteArray()),
                 metadata,
                 evaluation.hasOwnTime,
+                content.isObject() && content.valueStream().anyMatch(value -> !value.isNull()),
                 missingFields));
         return topic.value().length() + payload.bytes.size() + evaluation.addedBytes + metadata.geofenceLength();
     }
@@ -435,7 +437,7 @@ public final class Mapping {
         ObjectNode object = JsonMappers.PLAIN.createObjectNode();
         fields.forEach((name, value) -> {
             try {
-                object.set(name, value.json(evaluation));
+                object.set(name, value.jsonOrNull(evaluation));
             } catch (MissingValueException e) {
                 evaluation.budget.charge(e.reason().length());
                 missing.put(name, e.reason());
@@ -455,7 +457,13 @@ public final class Mapping {
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));
             return new Derivation(
                     List.of(new Derived(
-                            null, topic, ByteBuffer.allocate(0), Metadata.of(id), /* hasOwnTime= */ false, Map.of())),
+                            null,
+                            topic,
+                            ByteBuffer.allocate(0),
+                            Metadata.of(id),
+                            /* hasOwnTime= */ false,
+                            /* hasValues= */ false,
+                            Map.of())),
                     List.of());
         } catch (MissingValueException | IllegalArgumentException e) {
             return new Derivation(List.of(), List.of());

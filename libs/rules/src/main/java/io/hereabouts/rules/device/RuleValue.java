@@ -23,8 +23,17 @@ final class RuleValue {
 
     /** Extracts a value of any type but null. */
     JsonNode json(Evaluation evaluation) throws MissingValueException {
+        JsonNode value = jsonOrNull(evaluation);
+        if (value.isNull()) {
+            throw noValue(source);
+        }
+        return value;
+    }
+
+    /** Extracts a value of any type, including the JSON null with which a payload removes a field. */
+    JsonNode jsonOrNull(Evaluation evaluation) throws MissingValueException {
         JsonNode value = reader.read(evaluation);
-        if (value.isMissingNode() || value.isNull()) {
+        if (value.isMissingNode()) {
             throw noValue(source);
         }
         return value;

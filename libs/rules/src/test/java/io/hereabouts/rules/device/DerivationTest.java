@@ -95,7 +95,8 @@ class DerivationTest {
                   {"id": "a", "t": 10, "range": null}]}""");
 
         assertThat(payloads(derivation))
-                .containsExactly("{\"city\":\"Berlin\"}", "{\"range\":4100,\"free\":true,\"city\":\"Berlin\"}");
+                .containsExactly(
+                        "{\"range\":null,\"city\":\"Berlin\"}", "{\"range\":4100,\"free\":true,\"city\":\"Berlin\"}");
         Derived newest = derivation.publications().get(1);
         assertThat(newest.topic().value()).isEqualTo("bikes/a");
         assertThat(newest.metadata().entity()).hasToString("bike/a");
@@ -104,7 +105,7 @@ class DerivationTest {
                         .location()
                         .lon())
                 .isEqualTo(13.5);
-        assertThat(derivation.publications().get(0).missingFields()).containsOnlyKeys("range", "free");
+        assertThat(derivation.publications().get(0).missingFields()).containsOnlyKeys("free");
         assertThat(derivation.problems()).map(Problem::index).containsExactly(1, 2);
     }
 

@@ -1,7 +1,10 @@
 package io.hereabouts.rules.guess;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.edgeapi.DerivedReport;
 import io.hereabouts.edgeapi.RuleReport;
 import io.hereabouts.edgeapi.SampleMessage;
@@ -10,7 +13,12 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
+import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.docs.GeneratedSection;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +27,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,12 +97,12 @@ class ReadyRuleTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {}
-                    nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {}
+                    nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {'knots':null,'heading':null}
+                    nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':null,'heading':null}
                     nmea/a | $GPGSV,3,1,11                                   |
                     owntracks/a/b | {'_type':'lwt','tst':1}                  |
                     senml/a | [{'t':-5,'n':'x','v':1}]                       | null 2024-03-01T10:14:55Z {'senml':{'name':'','time':-5},'x':1}
-                    vessels-v2/1/location | {'sog':102.3,'cog':360,'lon':181,'lat':91} | null null {}
+                    vessels-v2/1/location | {'sog':102.3,'cog':360,'lon':181,'lat':91} | null null {'knots':null,'heading':null}
                     traccar | {'device':{'uniqueId':1},'position':{'valid':false,'latitude':1,'longitude':2}} | null null {}
                     messages/a | [{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}] | null null {'parameters':{'ident':1,'position.valid':false,'position.latitude':1,'position.longitude':2}}
                     traccar | {'device':{'uniqueId':1},'position':{'fixTime':'2024-03-01T10:00:00.000+0000','deviceTime':'2024-03-01T12:00:00.000+0000','serverTime':'2024-03-01T10:00:01.000+0000'}} | null 2024-03-01T10:00:00Z {'deviceTime':'2024-03-01T12:00:00.000+0000'}
@@ -103,7 +113,9 @@ class ReadyRuleTest {
                     application/a/device/b/event/up | {'data':'AQ==','fPort':3,'object':null} | null null {'data':'AQ==','fPort':3}
                     application/a/device/b/event/up | {'object':{'Latitude':1,'Longitude':2}} | POINT (2 1) null {'Latitude':1,'Longitude':2}
                     teltonika/1/data | {'state':{'reported':{'latlng':'1,2','sat':0,'66':9}}} | null null {'satellites':0,'io':{'latlng':'1,2','sat':0,'66':9}}
-                    owntracks/a/b | {'_type':'location','batt':-1,'lat':1,'lon':2} | POINT (2 1) null {}
+                    owntracks/a/b | {'_type':'location','batt':-1,'lat':1,'lon':2} | POINT (2 1) null {'battery':null,'speed':null,'heading':null,'altitude':null}
+                    osmand/a | {'location':{'coords':{'speed':-1},'battery':{'level':-1}}} | null null {'knots':null,'battery':null,'alarm':''}
+                    osmand/a | {'lat':1,'lon':2}                             | POINT (2 1) null {'knots':null,'alarm':''}
                     airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'PMS_P1','value':'7.5'}]} | null null {'pm10':7.5,'values':[{'value_type':'PMS_P1','value':'7.5'}]}
                     teslamate/cars/1/state | driving                                   | null null {'state':'driving'}
                     teslamate/cars/1/state | asleep                                    | null null {'state':'asleep','speed':0}
@@ -122,6 +134,43 @@ class ReadyRuleTest {
                 .map(one ->
                         one.location() + " " + one.time() + " " + one.payload().replace('"', '\''))
                 .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @Test
+    @Tag("extended")
+    void shouldRemoveTheSpeedOfEachVehicleOfHelsinkiThatReportsItAsUnknown() throws Exception {
+        Path capture = PublishedData.require("tracks/helsinki").resolve("tracks/helsinki/hfp-2018-10-09.ndjson.gz");
+        ObjectMapper json = new ObjectMapper();
+        Values values = Values.NONE;
+        int unknown = 0;
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(capture))) {
+            for (JsonNode line :
+                    json.readerFor(JsonNode.class).<JsonNode>readValues(in).readAll()) {
+                // The capture is of version 1, which has the same payload as version 2.
+                DeviceMessage message = DeviceMessage.of(new SampleMessage(
+                        "/hfp/v2/journey/ongoing/vp/bus/1/1/1",
+                        "c",
+                        "",
+                        NOW,
+                        line.path("payload").toString(),
+                        false,
+                        false));
+                ByteBuffer derived = Objects.requireNonNull(rules.match(message))
+                        .derive()
+                        .publications()
+                        .get(0)
+                        .payload();
+                values = values.after("readings", derived, new Measured(1, 0));
+
+                boolean isKnown = line.at("/payload/VP/spd").isNumber();
+                String state = UTF_8.decode(
+                                values.payloads().get(0).getPayload().duplicate())
+                        .toString();
+                assertThat(json.readTree(state).has("speed")).as("%s", line).isEqualTo(isKnown);
+                unknown += isKnown ? 0 : 1;
+            }
+        }
+        assertThat(unknown).isEqualTo(59);
     }
 
     @ParameterizedTest
