@@ -9,7 +9,7 @@ public enum SeriesKind {
     SAMPLE,
     /** A value that holds until the next one, as from a sensor that reports changes. */
     LEVEL,
-    /** A total that only grows, or restarts at 0, as in a meter. */
+    /** A total that grows, and can restart at 0, as in a meter. */
     COUNTER;
 
     /**

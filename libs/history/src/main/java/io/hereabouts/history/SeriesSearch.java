@@ -3,6 +3,8 @@ package io.hereabouts.history;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.hereabouts.history.Timeline.Point;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
@@ -35,7 +37,16 @@ final class SeriesSearch {
     private static final int MAX_POINTS = 1_000_000;
 
     private static final String MIXED_COUNTERS = "the counter falls where its topic name changes, so the field probably"
-            + " belongs to several counters, and the increase is too high; select one with a topic filter";
+            + " belongs to several counters, and the increase is wrong; select one with a topic filter";
+
+    /**
+     * How many readings of a counter are needed before the range, to find its highest reading. Reading all since the
+     * last restart would make a query for one hour as expensive as one for a week.
+     */
+    private static final int READINGS_BEFORE = 10;
+
+    /** The first reading after the range ends its last increase, and the second tells whether the first is a fault. */
+    private static final int READINGS_AFTER = 2;
 
     private static final long FIRST_WINDOW_MILLIS = 60_000;
     private static final int WINDOW_GROWTH = 4;
@@ -161,29 +172,32 @@ final class SeriesSearch {
     }
 
     /**
-     * Adds the last value before the range, or the first value after it, for each entity. The search reads windows of
+     * Adds the last values before the range, or the first values after it, for each entity. The search reads windows of
      * growing length, each only for the entities that still lack a value. Its cost therefore depends on the distance to
-     * that value, and never on the history beyond {@code maxAge}.
+     * these values, and never on the history beyond {@code maxAge}.
      */
     private void addNearestPoints(List<EntityId> members, Predicate<MessageSegment> some, long maxAge, boolean isBefore)
             throws SQLException {
         Instant from = messages.range().from();
         Instant to = messages.range().to();
+        int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? READINGS_BEFORE : READINGS_AFTER;
+        Multiset<String> found = HashMultiset.create();
         Set<EntityId> lacking = new HashSet<>(members);
         for (long near = 0; near < maxAge && !lacking.isEmpty(); ) {
             long far = Math.min(maxAge, Math.max(FIRST_WINDOW_MILLIS, near * WINDOW_GROWTH));
             TimeRange window = isBefore
                     ? new TimeRange(from.minusMillis(far), from.minusMillis(near))
                     : new TimeRange(to.plusMillis(near), to.plusMillis(far));
-            addPoints(window, lacking, some).forEach(entity -> lacking.remove(EntityId.of(entity)));
+            found.addAll(addPoints(window, lacking, some));
+            lacking.removeIf(entity -> found.count(entity.value()) >= needed);
             near = far;
         }
     }
 
-    /** Adds the points of a range to the timelines, and returns the entities for which no further point matters. */
-    private Set<String> addPoints(TimeRange range, Collection<EntityId> entities, Predicate<MessageSegment> some)
+    /** Adds the points of a range to the timelines, and counts by entity those that replace any earlier value. */
+    private Multiset<String> addPoints(TimeRange range, Collection<EntityId> entities, Predicate<MessageSegment> some)
             throws SQLException {
-        Set<String> complete = new HashSet<>();
+        Multiset<String> replacing = HashMultiset.create();
         new MessageSelection(range, List.copyOf(entities), null, null).scan(sql, scope, some, COLUMNS, row -> {
             Point point = pointOf(row);
             if (point == null) {
@@ -196,11 +210,11 @@ final class SeriesSearch {
             String entity = row.getString(5);
             timelines.computeIfAbsent(entity, id -> new Timeline()).add(point);
             if (point.replacesAny()) {
-                complete.add(entity);
+                replacing.add(entity);
             }
             return true;
         });
-        return complete;
+        return replacing;
     }
 
     /** Returns the effect of a message on its entity's value, or null if the message leaves the value as it is. */

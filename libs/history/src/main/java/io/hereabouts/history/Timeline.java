@@ -76,30 +76,58 @@ final class Timeline {
     }
 
     /**
-     * Adds the differences of consecutive readings. Replayed readings between two live readings are ignored.
+     * Adds the increases of a counter. Only a rise above the highest reading since the last restart counts, because a
+     * meter can step back a little after a power cut. The counter has restarted if two readings in a row, or the last
+     * reading, are far below that highest reading. A single such reading is a fault, and is ignored.
      *
      * @return whether a reading was lower than the one before, which had another topic name
      */
     boolean addIncreases(StepTotals totals) {
+        List<Point> counted = withoutReplaysAmongLivePoints();
         boolean isMixed = false;
+        double highest = Double.NEGATIVE_INFINITY;
+        Point last = null;
+        for (int i = 0; i < counted.size(); i++) {
+            Point point = counted.get(i);
+            if (!point.hasValue()) {
+                last = null;
+                continue;
+            }
+            isMixed |= last != null && point.value < last.value && !Objects.equals(point.topic, last.topic);
+            if (isFarBelow(point.value, highest)) {
+                if (hasRecovered(counted.subList(i + 1, counted.size()), highest)) {
+                    continue;
+                }
+                highest = Math.min(0, point.value);
+            }
+            if (last != null) {
+                totals.addIncrease(last.time, point.time, Math.max(0, point.value - highest));
+            }
+            highest = Math.max(highest, point.value);
+            last = point;
+        }
+        return isMixed;
+    }
+
+    /** Returns whether a reading is below nine tenths of the highest reading, which can be negative. */
+    private static boolean isFarBelow(double reading, double highest) {
+        return reading < highest && 10 * reading < 9 * highest;
+    }
+
+    /** Returns whether the first reading among the later points is near or above the highest reading again. */
+    private static boolean hasRecovered(List<Point> later, double highest) {
+        return later.stream().filter(Point::hasValue).limit(1).anyMatch(next -> !isFarBelow(next.value, highest));
+    }
+
+    /** Returns the points in order, without the replayed points that are between two live points. */
+    private List<Point> withoutReplaysAmongLivePoints() {
         points.sort(ORDER);
         var live = IntStream.range(0, points.size())
                 .filter(i -> !points.get(i).replayed)
                 .summaryStatistics();
-        Point last = null;
-        for (int i = 0; i < points.size(); i++) {
-            Point point = points.get(i);
-            if (point.replayed && live.getMin() < i && i < live.getMax()) {
-                continue;
-            }
-            if (last != null && last.hasValue() && point.hasValue()) {
-                boolean hasRestarted = point.value < last.value;
-                isMixed |= hasRestarted && !Objects.equals(point.topic, last.topic);
-                totals.addIncrease(
-                        last.time, point.time, hasRestarted ? Math.max(0, point.value) : point.value - last.value);
-            }
-            last = point;
-        }
-        return isMixed;
+        return IntStream.range(0, points.size())
+                .filter(i -> !points.get(i).replayed || i < live.getMin() || i > live.getMax())
+                .mapToObj(points::get)
+                .toList();
     }
 }

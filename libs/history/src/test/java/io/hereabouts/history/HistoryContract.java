@@ -18,7 +18,9 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.hereabouts.history.HistoryException.Reason;
 import io.hereabouts.history.HistoryQueries.EventSelection;
@@ -86,6 +88,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The behavior of the tables and queries in both databases. The tests choose the times at which records arrive. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -504,6 +508,41 @@ abstract class HistoryContract {
                 .containsExactly(new CounterStep(minute(-720), 40), new CounterStep(minute(720), 40));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "13423.5 13423.7 13423.6 13424.5, 1",
+        "13423.5 13423.7 0 13424.5, 1",
+        "100 160 30 40, 100",
+        "100 160 30, 90",
+        "100 90 90 101, 1",
+        "100 89 89 101, 101",
+        "100 110 101 102 103 104 105 106 107 108 109 111, 11",
+        "100 0 101 5 102 0 103, 3",
+        "-10 -9.5 -9.4, 0.6"
+    })
+    void shouldGiveACounterTheSameIncreaseWhereverTheRangeIsCut(String readings, double increase) throws Exception {
+        Partition log = new Partition();
+        int end = 0;
+        for (String reading : Splitter.on(' ').split(readings)) {
+            report(log, "fleet/meter", end, "{'kwh': " + reading + "}");
+            end += 2;
+        }
+        log.recordWith(FLEET);
+
+        for (int cut = 0; cut < end; cut++) {
+            assertThat(increase(-1, cut) + increase(cut, end))
+                    .as("cut at minute %d", cut)
+                    .isCloseTo(increase, within(1e-9));
+        }
+    }
+
+    private double increase(int fromMinute, int toMinute) throws HistoryException {
+        Steps steps = new Steps(Duration.ofMinutes(3), ZoneOffset.UTC);
+        return series(fromMinute, toMinute, measure("kwh", COUNTER, null), steps).steps().stream()
+                .mapToDouble(step -> ((CounterStep) step).increase())
+                .sum();
+    }
+
     @Test
     void shouldWarnOfTwoCountersInOneField() throws Exception {
         Partition log = new Partition();
@@ -534,7 +573,7 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldReadNoMessagesBeyondTheNearestValueOrTheMaxAge() throws Exception {
+    void shouldReadNoMessagesBeyondTheNearestValuesOrTheMaxAge() throws Exception {
         Partition log = new Partition();
         // A series warns if it reads one of the texts.
         for (int day = 1; day < 90; day++) {
@@ -542,8 +581,10 @@ abstract class HistoryContract {
             report(log, "fleet/7", 1_440 * day, "{'near': '1'}");
             report(log, "fleet/7", -1_440 * (day + 7), "{'far': '1'}");
         }
-        report(log, "fleet/7", -30, "{'near': 0}");
-        report(log, "fleet/7", 90, "{'near': 8}");
+        for (int i = 0; i < 10; i++) {
+            report(log, "fleet/7", -30 - i, "{'near': 0}");
+            report(log, "fleet/7", 90 + i, "{'near': 8}");
+        }
         log.recordWith(FLEET);
 
         assertThat(series(0, 60, measure("near", COUNTER, Duration.ofDays(90)), HOURS))

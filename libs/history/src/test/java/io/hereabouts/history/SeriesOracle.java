@@ -168,16 +168,33 @@ final class SeriesOracle {
 
     private static List<Double> increases(Question question, List<Sent> readings, int minute) {
         List<Double> parts = new ArrayList<>();
-        for (int i = 1; i < readings.size(); i++) {
-            Sent first = readings.get(i - 1);
+        List<Integer> sinceRestart = new ArrayList<>();
+        Sent first = null;
+        for (int i = 0; i < readings.size(); i++) {
             Sent second = readings.get(i);
-            int minutes = Math.max(1, second.minute - first.minute);
-            boolean isInside = !isOutside(question, first) && !isOutside(question, second);
-            if (isInside && first.minute <= minute && minute < first.minute + minutes) {
-                double before = Objects.requireNonNull(first.value);
-                double after = Objects.requireNonNull(second.value);
-                parts.add((after < before ? after : after - before) / minutes);
+            if (isOutside(question, second)) {
+                first = null;
+                continue;
             }
+            int highest = sinceRestart.stream().reduce(0, Math::max);
+            List<Boolean> areLow = readings.subList(i, readings.size()).stream()
+                    .filter(each -> !isOutside(question, each))
+                    .limit(2)
+                    .map(each -> Objects.requireNonNull(each.value) < highest * 9 / 10.0)
+                    .toList();
+            if (areLow.equals(List.of(true, false))) {
+                continue;
+            }
+            double after = Objects.requireNonNull(second.value);
+            if (first != null && first.minute <= minute && minute < Math.max(first.minute + 1, second.minute)) {
+                double increase = areLow.get(0) ? after : Math.max(0, after - highest);
+                parts.add(increase / Math.max(1, second.minute - first.minute));
+            }
+            if (areLow.get(0)) {
+                sinceRestart.clear();
+            }
+            sinceRestart.add(second.value);
+            first = second;
         }
         return parts;
     }
