@@ -85,6 +85,9 @@ final class Agreement {
         }
         checkSearches(now);
         checkAggregates(now);
+        for (Town.Geofence geofence : Town.GEOFENCES) {
+            checkVisits(geofence, state);
+        }
         checkAlarms(state, now);
         for (List<String> entities : List.of(Town.GARAGES, List.of("meter/1"), List.of("van/2"))) {
             checkSeries(entities, start, end);
@@ -185,19 +188,36 @@ final class Agreement {
         return result.getOrDefault("reporting", 0).intValue() > 0;
     }
 
+    private void checkVisits(Town.Geofence geofence, Map<String, JsonNode> state) throws Exception {
+        String id = geofence.place().id();
+        Map<String, JsonNode> inside = byId(api.state(Map.of("inside", id)));
+        for (String entity : Town.ENTITIES) {
+            int crossings = model.crossings(geofence, model.messages(entity, false));
+            List<String> events = events("geofence", id, entity);
+            compare(entity + " enters " + id, Collections.frequency(events, "enter"), (crossings + 1) / 2);
+            compare(entity + " exits " + id, Collections.frequency(events, "exit"), crossings / 2);
+
+            boolean isShown = model.crossings(geofence, model.shown(entity)) % 2 == 1;
+            List<String> listed = properties(state, entity).path("geofences").findValuesAsText("geofence");
+            compare(id + " is in the state of " + entity, listed.contains(id), isShown);
+            compare(entity + " is found inside " + id, inside.containsKey(entity), isShown);
+        }
+    }
+
     private void checkAlarms(Map<String, JsonNode> state, long now) {
         for (Town.Alarm rule : Town.ALARMS) {
             for (String entity : Town.ENTITIES) {
                 if (rule.isOutsideDepot() && Town.PARTIAL_BUFFERS.contains(entity)) {
                     continue;
                 }
-                int changes = TownModel.changes(rule, entity, model.messages(entity, false));
+                List<Message> live = model.messages(entity, false);
+                int changes = TownModel.changes(rule, entity, live);
                 boolean isShown = TownModel.changes(rule, entity, model.shown(entity)) % 2 == 1;
                 checkAlarm(rule.name(), entity, changes % 2 == 1, isShown, state);
-                compare(
-                        "events of " + rule.name() + " for " + entity,
-                        events(rule.name(), entity).size(),
-                        changes);
+                int events = events("rule", rule.name(), entity).size();
+                if (events < model.leastChanges(rule, entity, live) || events > changes) {
+                    compare("events of " + rule.name() + " for " + entity, events, changes);
+                }
             }
         }
         boolean isEmpty = !reports(model.result(Town.PARKED, Town.DEPOT, false, now));
@@ -207,16 +227,17 @@ final class Agreement {
     private void checkAlarm(
             String rule, String entity, boolean isRaised, boolean isShown, Map<String, JsonNode> state) {
         String alarm = rule + " of " + entity;
-        List<String> events = events(rule, entity);
+        List<String> events = events("rule", rule, entity);
         int open = Collections.frequency(events, "raised") - Collections.frequency(events, "cleared");
         compare(alarm + ", raised minus cleared", open, isRaised ? 1 : 0);
         List<String> listed = properties(state, entity).path("alarms").findValuesAsText("rule");
         compare(alarm + " is in the state", listed.contains(rule), isShown);
     }
 
-    private List<String> events(String rule, String entity) {
+    /** Returns the names of the live events of an entity in which a field has a value. */
+    private List<String> events(String field, String value, String entity) {
         return liveEvents.stream()
-                .filter(event -> event.path("rule").asText().equals(rule)
+                .filter(event -> event.path(field).asText().equals(value)
                         && event.path("entity").asText().equals(entity))
                 .map(event -> event.path("event").asText())
                 .toList();

@@ -64,8 +64,16 @@ final class Town {
      */
     record Aggregate(String name, List<Place> places, boolean isOnCollection, String prefix, String field) {}
 
-    /** An alarm that is raised while a field exceeds the {@link #THRESHOLD}. */
-    record Alarm(String name, String field, boolean isOutsideDepot) {}
+    /** A geofence of a collection, and the same place with the 20 m of its hysteresis. */
+    record Geofence(Place place, Place withHysteresis) {
+
+        boolean contains(Optional<Double> position, boolean wasInside) {
+            return (wasInside ? withHysteresis : place).contains(position);
+        }
+    }
+
+    /** An alarm that is raised when a field has exceeded the {@link #THRESHOLD} for some seconds. */
+    record Alarm(String name, String field, boolean isOutsideDepot, double seconds) {}
 
     /** The seconds of a round. Messages are measured and sent only in its first half, so nothing expires at its end. */
     static final int ROUND = 120;
@@ -87,7 +95,9 @@ final class Town {
     /** The 50 m around the depot. */
     static final Place DEPOT = new Place("depot/1", 13.40426, 13.40574);
 
-    static final Place DEPOT_WITH_HYSTERESIS = new Place("depot/1", 13.40397, 13.40603);
+    static final Geofence DEPOT_GEOFENCE = geofence(DEPOT);
+    static final List<Geofence> GEOFENCES =
+            List.of(DEPOT_GEOFENCE, geofence(DISTRICTS.get(0)), geofence(DISTRICTS.get(1)));
 
     /**
      * The vans whose buffers can have messages without a position or without {@code rpm}. The tracker tests a message
@@ -102,7 +112,11 @@ final class Town {
             new Aggregate("district-load", DISTRICTS, true, "", "load"),
             new Aggregate("present", DISTRICTS, true, "", ""),
             PARKED);
-    static final List<Alarm> ALARMS = List.of(new Alarm("warm", "temp", false), new Alarm("running", "rpm", true));
+    static final List<Alarm> ALARMS = List.of(
+            new Alarm("warm", "temp", false, 0),
+            new Alarm("still-warm", "temp", false, 12.5),
+            new Alarm("running", "rpm", true, 0),
+            new Alarm("still-running", "rpm", true, 12.5));
 
     /** Where vans stop: 60, 40 and 0 m from the depot, outside the town, and 10 m on either side of the borders. */
     private static final List<Double> STOPS =
@@ -118,6 +132,10 @@ final class Town {
     Town(long seed) {
         random = new Random(seed);
         ENTITIES.forEach(entity -> silentRounds.put(entity, random.nextInt(3)));
+    }
+
+    private static Geofence geofence(Place place) {
+        return new Geofence(place, new Place(place.id, place.west - 0.00029, place.east + 0.00029));
     }
 
     static String rules(long maxAge) {
@@ -137,7 +155,9 @@ final class Town {
                  parked: {collection: depots, TIMES}
                alarms:
                  warm: {topic: 'town/+/+/main', raise: payload.temp > 5}
+                 still-warm: {topic: 'town/+/+/main', raise: payload.temp > 5, for: 12.5}
                  running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots}
+                 still-running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots, for: 12.5}
                  empty: {topic: '$hereabouts/aggregates/parked/#', raise: payload.reporting == 0}
                """
                 .replace(

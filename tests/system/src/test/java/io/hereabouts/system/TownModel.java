@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -123,22 +124,79 @@ final class TownModel {
         return result;
     }
 
+    // Visits
+
+    /**
+     * Returns how often an entity has entered or left a geofence. If the number is odd, the entity is inside. A late
+     * fix adds events, but does not change where the newer fixes have put the entity, which matters only within the
+     * hysteresis.
+     */
+    int crossings(Town.Geofence geofence, List<Message> messages) {
+        int crossings = 0;
+        boolean withoutLateFixes = false;
+        for (Message fix :
+                messages.stream().filter(each -> each.lon().isPresent()).toList()) {
+            boolean wasInside = crossings % 2 == 1;
+            boolean isInside = geofence.contains(fix.lon(), isLate(fix) ? wasInside : withoutLateFixes);
+            withoutLateFixes = isLate(fix) ? withoutLateFixes : isInside;
+            crossings += isInside == wasInside ? 0 : 1;
+        }
+        return crossings;
+    }
+
+    private boolean isLate(Message fix) {
+        return arrivals.keySet().stream()
+                .takeWhile(each -> !each.equals(fix))
+                .anyMatch(each -> each.entity().equals(fix.entity())
+                        && each.replayed() == fix.replayed()
+                        && each.lon().isPresent()
+                        && each.time() > fix.time());
+    }
+
     // Alarms
 
     /** Returns how often the alarm of an entity has been raised or cleared. If the number is odd, it is raised. */
     static int changes(Town.Alarm rule, String entity, List<Message> messages) {
+        // A replay starts no timer.
+        return changes(rule, entity, messages, (message, next) -> !message.replayed());
+    }
+
+    /**
+     * Returns the number of {@link #changes} that the tracker must at least report. In a buffer, the next message can
+     * arrive before the timer of {@code for} has elapsed, and can then end a condition that has held for long enough.
+     */
+    int leastChanges(Town.Alarm rule, String entity, List<Message> messages) {
+        return changes(
+                rule, entity, messages, (message, next) -> next.map(each -> arrivals.get(each) - arrivals.get(message)
+                                >= Math.min(each.time() - message.time(), rule.seconds() + 1))
+                        .orElse(true));
+    }
+
+    private static int changes(
+            Town.Alarm rule,
+            String entity,
+            List<Message> messages,
+            BiPredicate<Message, Optional<Message>> holdsUntilNext) {
         int changes = 0;
         boolean isInDepot = false;
+        boolean holds = false;
+        long since = 0;
         for (int i = 0; i < messages.size(); i++) {
+            Message message = messages.get(i);
             Optional<Double> position = position(entity, messages.subList(0, i + 1));
             // An alarm causes events, so the hysteresis counts.
-            isInDepot = (isInDepot ? Town.DEPOT_WITH_HYSTERESIS : Town.DEPOT).contains(position);
-            boolean wasRaised = changes % 2 == 1;
+            isInDepot = Town.DEPOT_GEOFENCE.contains(position, isInDepot);
             boolean applies = !rule.isOutsideDepot() || (position.isPresent() && !isInDepot);
-            boolean isRaised = applies
-                    && number(messages.get(i).fields().getOrDefault(rule.field(), Optional.empty()))
-                            .map(value -> value > Town.THRESHOLD)
-                            .orElse(wasRaised);
+            Optional<Double> value = number(message.fields().getOrDefault(rule.field(), Optional.empty()));
+            since = holds ? since : message.time();
+            holds = applies && value.map(each -> each > Town.THRESHOLD).orElse(holds);
+
+            Optional<Message> next = messages.stream().skip(i + 1).findFirst();
+            long until = holdsUntilNext.test(message, next)
+                    ? next.map(Message::time).orElse(Long.MAX_VALUE)
+                    : value.isPresent() ? message.time() : since;
+            boolean wasRaised = changes % 2 == 1;
+            boolean isRaised = holds && (wasRaised || until - since >= rule.seconds());
             changes += isRaised == wasRaised ? 0 : 1;
         }
         return changes;
