@@ -4,7 +4,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: writes are serialized by a lock, and reading the two indexes needs no lock.
  */
-public final class StateTable implements StateFollower.Table {
+public final class StateTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTable.class);
 
@@ -100,9 +99,7 @@ public final class StateTable implements StateFollower.Table {
      * @param owner the owner of the entity; null if it has none
      * @throws UndecodableException if the value is not a valid state; the table is then unchanged
      */
-    @Override
-    public synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner)
-            throws UndecodableException {
+    synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException {
         StateRow before = byId.get(id.value());
         StateRow after =
                 value == null ? null : decode(id.value(), value, Objects.requireNonNullElse(owner, ""), before);
@@ -228,8 +225,7 @@ public final class StateTable implements StateFollower.Table {
         return incompleteOwners;
     }
 
-    @Override
-    public synchronized void clear() {
+    synchronized void clear() {
         byId.clear();
         byPlace = PlaceIndex.EMPTY;
         incompleteOwners = Set.of();
