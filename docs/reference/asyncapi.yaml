@@ -270,8 +270,9 @@ components:
           enum: [changed, removed, stale]
           description: >-
             Present if the cause is not a movement of the entity. `changed` means that the geofence was added, moved or
-            resized. `removed` means that the geofence or its collection is gone, or no longer applies to the entity.
-            `stale` means that the position of a moving geofence has become too old.
+            resized. `removed` means that the entity was forgotten, or that the geofence or its collection is gone or no
+            longer applies to it. `stale` means that the position of a moving geofence has become too old.
+        erased: {$ref: '#/components/schemas/Erased'}
         replayed: {$ref: '#/components/schemas/Replayed'}
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}
@@ -320,12 +321,14 @@ components:
           enum: [left, entered, changed, removed, stale]
           description: >-
             Present if the alarm was not cleared by its condition. `left` means that the entity has left the geofence,
-            and `changed` that the geofence has moved away. `removed` means that the alarm or the geofence is gone, or
-            no longer applies to the entity. `stale` means that the position of a moving geofence has become too old.
+            and `changed` that the geofence has moved away. `removed` means that the entity was forgotten, or that the
+            alarm or the geofence is gone or no longer applies to it.
+            `stale` means that the position of a moving geofence has become too old.
             `entered` means that the entity is no longer `outside` the geofences.
         replayed: {$ref: '#/components/schemas/Replayed'}
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}
+        erased: {$ref: '#/components/schemas/Erased'}
     RedactedEvent:
       type: object
       required: [event, time]
@@ -375,6 +378,7 @@ components:
       additionalProperties: {type: string}
       description: The properties of the geofence that its collection lists under `properties`.
     Replayed: {type: boolean, const: true, description: Present if a replayed message has caused the event.}
+    Erased: {type: boolean, const: true, description: Present if the entity was forgotten together with its history.}
     Late: {type: boolean, const: true, description: Present if the message has arrived after a newer one.}
     Until:
       type: string

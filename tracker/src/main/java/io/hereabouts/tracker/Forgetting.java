@@ -5,14 +5,12 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.entity.EntityStore;
-import io.hereabouts.tracker.entity.EntityTrack;
 import io.hereabouts.tracker.message.ForgetRequest;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import org.apache.kafka.streams.processor.api.Record;
 
 /**
@@ -41,22 +39,11 @@ final class Forgetting {
 
     Outcome forget(Report request) {
         String entity = request.entity();
+        store.delete(entity, store.get(entity), request.erasesHistory());
         if (request.erasesHistory()) {
-            store.delete(entity, null);
             output.erasure(entity, request.publication(), request.appendedAt());
-        } else {
-            TrackedEntity last = store.get(entity);
-            store.delete(entity, last != null && request.isRemoval() ? endEvents(entity, last) : last);
         }
         return Outcome.FORGOTTEN;
-    }
-
-    /** Publishes the end of the live visits and alarms of a removed entity. Returns its state without these visits. */
-    private TrackedEntity endEvents(String entity, TrackedEntity last) {
-        EntityTrack track = tracks.load(entity, last.getOwner(), last);
-        track.remove();
-        output.events(entity, track.events());
-        return TrackedEntity.newBuilder(last).setTracks(List.of()).build();
     }
 
     /** Begins to delete the entities with a prefix. {@link #resume} deletes the rest of them. */
@@ -89,7 +76,7 @@ final class Forgetting {
         boolean hasExpired = processed.until() - stored.getLastHeard() >= retentionMillis
                 && tracks.load(entity, stored.getOwner(), stored).mayExpire();
         if (hasExpired) {
-            store.delete(entity, stored);
+            store.delete(entity, stored, /* isErased= */ false);
             output.expiry(entity, processed.until());
         }
         return hasExpired;

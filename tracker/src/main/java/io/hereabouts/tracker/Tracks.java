@@ -2,16 +2,16 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
-import io.hereabouts.tracker.geofence.GeofenceVisits;
+import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.MemberScan;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,14 +184,9 @@ final class Tracks {
         return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
     }
 
-    private void onDelete(String entity, @Nullable TrackedEntity last) {
-        if (last != null && last.getFix() != null) {
-            GeofenceVisits visits =
-                    GeofenceVisits.live(entity, last.getOwner(), context.currentSystemTimeMs(), new ArrayList<>());
-            last.getTracks().forEach(track -> visits.exitInHistory(track, last.getFix()));
-            output.events(entity, visits.events());
-        }
+    private void onDelete(String entity, @Nullable TrackedEntity last, boolean isErased) {
         if (last != null) {
+            output.events(entity, endEvents(entity, last, isErased));
             Contributions.keysOf(entity, last.getContributions()).forEach(key -> output.contribution(key, null));
         }
         timers.cancel(entity);
@@ -200,5 +195,21 @@ final class Tracks {
         if (rules.get().isMember(entity)) {
             members.request();
         }
+    }
+
+    /**
+     * Returns the events that end the live visits and alarms of a deleted entity. Replayed ones stay as they are,
+     * because the deletion did not happen at their time, and the same file may be replayed again.
+     */
+    private List<TrackerEvent> endEvents(String entity, TrackedEntity last, boolean isErased) {
+        EntityTrack track = load(entity, last.getOwner(), last);
+        track.remove();
+        List<TrackerEvent> live = track.events().stream()
+                .filter(event -> !event.payload().has(TrackerEvent.REPLAYED))
+                .toList();
+        if (isErased) {
+            live.forEach(event -> event.payload().put(TrackerTopics.ERASED, true));
+        }
+        return live;
     }
 }

@@ -76,7 +76,7 @@ final class Updates {
                 && rest.getFix() == null
                 && rest.getPayloads().isEmpty()
                 && rest.getReplayedPayloads().isEmpty()) {
-            store.delete(report.entity(), rest);
+            store.delete(report.entity(), rest, /* isErased= */ false);
         }
         return outcome;
     }

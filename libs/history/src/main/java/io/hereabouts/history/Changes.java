@@ -136,11 +136,15 @@ final class Changes {
                 Instant.ofEpochMilli(isFromTracker ? request.getEventTime() : record.timestamp()));
     }
 
-    private static Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {
+    private static @Nullable Change event(ConsumerRecord<byte[], byte[]> record)
+            throws UndecodableException, IOException {
         Publication publication = Framing.decode(record.value(), Publication.class);
         byte[] payload = payloadOf(publication);
         if (!(JsonMappers.WITH_PAYLOADS.readTree(payload) instanceof ObjectNode members)) {
             throw new UndecodableException("the event is not a JSON object");
+        }
+        if (members.path(TrackerTopics.ERASED).asBoolean()) {
+            return null;
         }
         RecordedEvent event = new RecordedEvent(
                 publication.getPublicationId(),

@@ -208,7 +208,7 @@ abstract class HistoryContract {
     void shouldDeleteTheOldestRemovalsAtTheSizeLimit() throws Exception {
         Partition log = new Partition();
         for (int n = 0; n < 300; n++) {
-            log.add(day(n / 100), "bike/" + n, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED));
+            log.add(day(n / 100), "bike/" + n, fix(TrackerTopics.FORGET, NOON, 0, ""));
         }
         log.recordWith(FLEET);
 
@@ -222,7 +222,7 @@ abstract class HistoryContract {
     void shouldNotReviveARemovedEntityAtTheSizeLimit() throws Exception {
         Partition log = new Partition().add(NOON, "bike/0", fix("fleet/0", NOON, 1, "1"));
         for (int n = 0; n < 300; n++) {
-            log.add(minute(1), "bike/" + n, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED));
+            log.add(minute(1), "bike/" + n, fix(TrackerTopics.FORGET, NOON, 0, ""));
         }
         log.recordWith(FLEET);
 
@@ -826,7 +826,7 @@ abstract class HistoryContract {
                 .add(NOON, VAN, fix("fleet/7", NOON, 1, "{\"old\":1}"))
                 .add(NOON, "van/8", fix("fleet/8", NOON, 1, "1"))
                 .add(NOON, "bus/1", fix("fleet/1", NOON, 1, "1"))
-                .add(removed, VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
+                .add(removed, VAN, fix(TrackerTopics.FORGET, NOON, 0, ""))
                 .add(removed, new String(Keys.forgetPrefix(), UTF_8), fix(TrackerTopics.FORGET, NOON, 0, "bus/"))
                 .add(returned, VAN, fix("fleet/7", returned, 2, "{\"new\":1}"))
                 .recordWith(FLEET);
@@ -887,7 +887,7 @@ abstract class HistoryContract {
     void shouldShowARemovedEntityAgainThatReturnsUnchanged() throws Exception {
         new Partition()
                 .add(NOON, VAN, Publications.dated("fleet/7", NOON, 1, "1"))
-                .add(NOON.plusSeconds(10), VAN, fix(TrackerTopics.FORGET, NOON, 0, TrackerTopics.REMOVED))
+                .add(NOON.plusSeconds(10), VAN, fix(TrackerTopics.FORGET, NOON, 0, ""))
                 .add(NOON.plusSeconds(20), VAN, Publications.dated("fleet/7", NOON, 1, "1"))
                 .recordWith(FLEET);
 
@@ -1165,6 +1165,18 @@ abstract class HistoryContract {
         assertThat(payloads("van/70")).isEmpty();
         assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
         assertThat(events(null)).containsExactly("enter site/2");
+    }
+
+    @Test
+    void shouldNotRecordTheExitOfAnErasedEntityThatFollowsTheRequest() throws Exception {
+        new Partition()
+                .add(day(1), VAN, fix(ERASE, day(1), 0, ""), new TaskHeader(0, 1).toHeaders())
+                .add(day(2), VAN, event(EVENTS, "exit", "site/1", NOON, NOON, ", \"erased\": true"))
+                .add(day(2), VAN, event(EVENTS, "exit", "site/2", NOON, NOON, ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(visits(TimeRange.ALL)).extracting(Visit::geofence).containsExactly("site/2");
+        assertThat(events(null)).containsExactly("exit site/2");
     }
 
     @Test

@@ -17,17 +17,17 @@ public final class TrackerTopics {
     public static final String FORGET = "$hereabouts/forget";
 
     /**
-     * The payload of a {@link #FORGET} for one entity that no longer exists, because its feed has removed it. The
-     * tracker then also publishes the end of the entity's visits and alarms.
-     */
-    public static final String REMOVED = "removed";
-
-    /**
      * The topic name of a request like {@link #FORGET} that also erases the recorded history. The tracker passes the
      * request on to the Kafka topic {@code events}, so that it follows the last events of the forgotten entities. In
      * that copy, the event time is the time at which Kafka stored the request.
      */
     public static final String ERASE = "$hereabouts/erase";
+
+    /**
+     * The member that is true in the payloads of the events that end the visits and alarms of an erased entity. These
+     * events can follow the request, so the recorder must skip them.
+     */
+    public static final String ERASED = "erased";
 
     /**
      * The prefix that replaces {@link #EVENTS} in an enter or exit that its collection does not detect. Such a record

@@ -50,10 +50,21 @@ public final class EntityStore implements AutoCloseable {
     /** The lower bound of all entity ids, which excludes the keys of {@link ForgetRequest}s. */
     private static final String FIRST_ID = " ";
 
+    /** Is notified of each entity that is deleted, for whichever reason. */
+    public interface DeletionListener {
+        /**
+         * Is called after the deletion.
+         *
+         * @param last the last state of the entity; null if there was none, or if it cannot be read
+         * @param isErased whether the history of the entity is erased too
+         */
+        void onDelete(String entity, @Nullable TrackedEntity last, boolean isErased);
+    }
+
     private final KeyValueStore<String, byte[]> store;
     private final EntityCache cache;
     private final EntityQuota quota;
-    private final BiConsumer<String, @Nullable TrackedEntity> onDelete;
+    private final DeletionListener listener;
     private final Map<String, Usage> usageByOwner = new HashMap<>();
 
     /** The incomplete requests to forget entities, each with the id at which it continues. */
@@ -65,18 +76,13 @@ public final class EntityStore implements AutoCloseable {
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the decoded entities of all stores that share the quota
-     * @param onDelete is called with the id of each entity that is deleted, for whichever reason, and with its last
-     *     state, if that is known. The state has no fix if the entity's history is erased.
      */
     public EntityStore(
-            KeyValueStore<String, byte[]> store,
-            EntityQuota quota,
-            long cacheBytes,
-            BiConsumer<String, @Nullable TrackedEntity> onDelete) {
+            KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, DeletionListener listener) {
         this.store = store;
         this.cache = new EntityCache(() -> cacheBytes / Math.max(1, quota.tasks()), store::putAll);
         this.quota = quota;
-        this.onDelete = onDelete;
+        this.listener = listener;
         quota.addTasks(1);
         try (KeyValueIterator<String, byte[]> all = store.all()) {
             all.forEachRemaining(entry -> {
@@ -105,7 +111,7 @@ public final class EntityStore implements AutoCloseable {
             return unlessForgotten(entity, Framing.decode(bytes, TrackedEntity.class));
         } catch (UndecodableException e) {
             LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
-            delete(entity, null);
+            delete(entity, null, /* isErased= */ false);
             return null;
         }
     }
@@ -116,7 +122,7 @@ public final class EntityStore implements AutoCloseable {
             if (request.covers(entity, state)) {
                 boolean isErased = forgetting.keySet().stream()
                         .anyMatch(each -> each.erasesHistory() && each.covers(entity, state));
-                delete(entity, isErased ? null : state);
+                delete(entity, state, isErased);
                 return null;
             }
         }
@@ -165,26 +171,16 @@ public final class EntityStore implements AutoCloseable {
     /**
      * Deletes the state of an entity.
      *
-     * @param last that state; null if it is unknown, or if the entity's history is erased
+     * @param last that state; null if there is none
+     * @param isErased whether the history of the entity is erased too
      */
-    public void delete(String entity, @Nullable TrackedEntity last) {
+    public void delete(String entity, @Nullable TrackedEntity last, boolean isErased) {
         cache.evict(entity);
         byte[] deleted = store.delete(entity);
         if (deleted != null) {
             count(ownerOf(deleted), Usage.of(entity).negated());
         }
-        onDelete.accept(entity, (last != null || deleted == null) ? last : withoutFix(deleted));
-    }
-
-    /** Decodes a state whose contributions must be removed, although its visits must not be ended in the history. */
-    private static @Nullable TrackedEntity withoutFix(byte[] state) {
-        try {
-            return TrackedEntity.newBuilder(Framing.decode(state, TrackedEntity.class))
-                    .setFix(null)
-                    .build();
-        } catch (UndecodableException e) {
-            return null;
-        }
+        listener.onDelete(entity, last, isErased);
     }
 
     private static String ownerOf(byte[] state) {

@@ -119,11 +119,6 @@ public record Report(
         return topic().equals(TrackerTopics.FORGET) || erasesHistory();
     }
 
-    /** Returns whether a request to forget the entity says that it has been {@link TrackerTopics#REMOVED}. */
-    public boolean isRemoval() {
-        return publication().getPayload().equals(StandardCharsets.UTF_8.encode(TrackerTopics.REMOVED));
-    }
-
     /** Returns whether the publication is the result of an aggregate, or clears such a result. */
     public boolean isResult() {
         return TrackerTopics.isAggregate(topic());

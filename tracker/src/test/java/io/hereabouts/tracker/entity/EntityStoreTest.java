@@ -20,7 +20,7 @@ class EntityStoreTest {
 
     private final KeyValueStore<String, byte[]> stateStore = openStateStore();
     private final EntityQuota quota = new EntityQuota(1_000, 1 << 20, 1);
-    private final EntityStore store = new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last) -> {});
+    private final EntityStore store = new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last, isErased) -> {});
 
     private static KeyValueStore<String, byte[]> openStateStore() {
         var store = Stores.keyValueStoreBuilder(
@@ -68,7 +68,7 @@ class EntityStoreTest {
     @Test
     void shouldScanAndDeleteEntitiesThatAreNotFlushedYet() {
         put("van/7", 1);
-        store.delete("van/7", null);
+        store.delete("van/7", null, /* isErased= */ false);
         put("van/8", 2);
 
         Map<String, TrackedEntity> scanned = new HashMap<>();

@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.runtime.expansion.StateMigration;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.tracker.message.ForgetRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +69,25 @@ class ForgetByPrefixTest {
         assertThat(remaining()).containsOnly("gw", "gw0", "van/7", "gw/998", "gw/999");
         assertThat(requireNonNull(tracker.states().get("gw/998")).getFix()).isNull();
         assertThat(requireNonNull(tracker.states().get("gw/999")).getFix()).isNull();
+    }
+
+    @Test
+    void shouldClearTheLiveAlarmsOfAllPagesOnceAndMarkThemAsErased() throws Exception {
+        tracker.useRules("alarms: {sos: {topic: sos, raise: 'true'}}");
+        List.of("gw/10", "gw/999", "van/7").forEach(id -> tracker.publish(id, tracker.message("sos", "1")));
+        tracker.publish("gw/11", tracker.replayed(1, 1, 1_000).setTopic("sos"));
+        assertThat(tracker.events()).hasSize(4);
+
+        tracker.publish(new String(Keys.forgetPrefix(), UTF_8), tracker.message(TrackerTopics.ERASE, "gw/"));
+        remaining();
+
+        List<String> cleared = new ArrayList<>();
+        for (Publication event : tracker.events()) {
+            JsonNode payload = TrackerDriver.payload(event);
+            assertThat(payload.toString()).contains("\"cleared\"", "\"reason\":\"removed\"", "\"erased\":true");
+            cleared.add(payload.path("entity").asText());
+        }
+        assertThat(cleared).containsExactly("gw/10", "gw/999");
     }
 
     @Test

@@ -111,7 +111,7 @@ class CollectionEventsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"by id", "by prefix", "expired"})
-    void shouldEndTheRecordedVisitOfAForgottenEntityAtItsLastFix(String how) throws Exception {
+    void shouldEndTheVisitOfAForgottenEntityAtItsLastFix(String how) throws Exception {
         drive(13.4, 52.5);
         drive(13.4, 52.5);
         tracker.events();
@@ -124,7 +124,9 @@ class CollectionEventsTest {
 
         List<Publication> records = tracker.eventRecords();
         Publication exit = records.get(0);
-        assertThat(exit.getTopic()).isEqualTo("$hereabouts/visits/customers/exit/site/12");
+        assertThat(exit.getTopic()).isEqualTo("$hereabouts/events/customers/exit/site/12");
+        assertThat(payload(exit).path("reason").asText()).isEqualTo("removed");
+        assertThat(payload(exit).has("erased")).isFalse();
         assertThat(payload(exit).path("since").asText()).isEqualTo("2026-05-04T10:01:00Z");
         assertThat(payload(exit).path("time").asText()).isEqualTo("2026-05-04T10:02:00Z");
         assertThat(records.stream().skip(1).map(Publication::getTopic))
@@ -134,14 +136,18 @@ class CollectionEventsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"by id", "by prefix"})
-    void shouldPassOnlyTheRequestToTheRecorderWhenErasing(String how) throws Exception {
+    void shouldMarkTheExitAndPassTheRequestToTheRecorderWhenErasing(String how) throws Exception {
         drive(13.4, 52.5);
         tracker.events();
 
         forget(TrackerTopics.ERASE, how);
 
-        assertThat(tracker.eventRecords()).singleElement().satisfies(request -> {
-            assertThat(request.getTopic()).isEqualTo(TrackerTopics.ERASE);
+        List<Publication> records = tracker.eventRecords();
+        assertThat(records)
+                .extracting(Publication::getTopic)
+                .containsExactly("$hereabouts/events/customers/exit/site/12", TrackerTopics.ERASE);
+        assertThat(payload(records.get(0)).path("erased").asBoolean()).isTrue();
+        assertThat(records.get(1)).satisfies(request -> {
             assertThat(request.getEventTime()).isEqualTo(tracker.now());
             assertThat(request.getPayload()).isEqualTo(UTF_8.encode("van/"));
         });

@@ -256,7 +256,7 @@ final class FeedWriter implements AutoCloseable {
         for (String entity : changes.forgotten()) {
             sink.send(
                     EntityId.of(entity),
-                    PublicationSink.command(RecordMapper.PUBLISHER, TrackerTopics.FORGET, TrackerTopics.REMOVED)
+                    PublicationSink.command(RecordMapper.PUBLISHER, TrackerTopics.FORGET, "")
                             .build());
         }
         for (FeedItem item : changes.toPublish()) {
