@@ -318,13 +318,13 @@ components:
         properties: {$ref: '#/components/schemas/GeofenceProperties'}
         reason:
           type: string
-          enum: [left, entered, changed, removed, stale]
+          enum: [left, entered, changed, removed, stale, no-value]
           description: >-
             Present if the alarm was not cleared by its condition. `left` means that the entity has left the geofence,
             and `changed` that the geofence has moved away. `removed` means that the entity was forgotten, or that the
-            alarm or the geofence is gone or no longer applies to it.
-            `stale` means that the position of a moving geofence has become too old.
-            `entered` means that the entity is no longer `outside` the geofences.
+            alarm or the geofence is gone or no longer applies to it. `stale` means that the position of a moving
+            geofence has become too old. `entered` means that the entity is no longer `outside` the geofences.
+            `no-value` means that a value which the condition reads has been removed.
         replayed: {$ref: '#/components/schemas/Replayed'}
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}

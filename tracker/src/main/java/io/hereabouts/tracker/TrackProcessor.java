@@ -23,8 +23,8 @@ import org.apache.kafka.streams.processor.api.Record;
 
 /**
  * The task of one partition of {@code publications}. It passes each record to {@link Updates} or {@link Forgetting},
- * and once a second does the work that no record causes: the {@link Sweep} and the {@link EntityTimers}. All of them read and
- * write entities through {@link Tracks}. Confined to its stream thread.
+ * and once a second does the work that no record causes: the {@link Sweep} and the {@link EntityTimers}. All of them
+ * read and write entities through {@link Tracks}. Confined to its stream thread.
  */
 final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], byte[]> {
 

@@ -155,6 +155,7 @@ final class Tracks {
 
     /** Returns false if nothing was saved or written, because the entity's state is too large. */
     private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
+        track.testState(timers.processed());
         track.fireTimers(processed);
         track.updateContributions(timers.processed());
         if (track.hasChanged() || !stored.getWritten()) {

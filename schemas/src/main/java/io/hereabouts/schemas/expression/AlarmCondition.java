@@ -35,11 +35,15 @@ public final class AlarmCondition {
     private final String expression;
     private final Language.Compiled compiled;
     private final boolean readsGeofence;
+    private final List<VariablePath> payloadPaths;
 
     private AlarmCondition(String expression) {
         this.expression = expression;
         this.compiled = LANGUAGE.compile(expression);
         this.readsGeofence = compiled.identifiers().contains(GEOFENCE);
+        this.payloadPaths = VariablePath.allIn(compiled.tree()).stream()
+                .filter(path -> path.variable().equals("payload"))
+                .toList();
     }
 
     private static Map<String, CelType> variables() {
@@ -75,10 +79,21 @@ public final class AlarmCondition {
         return compiled.identifiers().contains(Variables.PROPERTIES);
     }
 
+    public boolean readsUserProperties() {
+        return compiled.identifiers().contains(Variables.USER_PROPERTIES);
+    }
+
+    public boolean readsTime() {
+        return compiled.identifiers().contains(TIME);
+    }
+
+    public boolean readsTopic() {
+        return compiled.identifiers().contains("topic");
+    }
+
     /** Returns whether the expression reads the topic name but not the payload, so that the topic name is the value. */
     public boolean readsTopicAsValue() {
-        return compiled.identifiers().contains("topic")
-                && Collections.disjoint(compiled.identifiers(), Set.of("payload", "text"));
+        return readsTopic() && Collections.disjoint(compiled.identifiers(), Set.of("payload", "text"));
     }
 
     /**
@@ -87,8 +102,7 @@ public final class AlarmCondition {
      */
     public boolean concernsOtherMessagesThan(AlarmCondition other) {
         Set<String> fields = fields();
-        return compiled.identifiers().contains("topic")
-                || (!fields.isEmpty() && Collections.disjoint(fields, other.fields()));
+        return readsTopic() || (!fields.isEmpty() && Collections.disjoint(fields, other.fields()));
     }
 
     /** Returns the top-level fields of the payload that the expression reads or tests. */
@@ -123,11 +137,24 @@ public final class AlarmCondition {
     }
 
     /**
-     * One message, prepared for testing against all alarms. The payload is parsed at most once. Not thread-safe.
-     *
-     * <p>All tests of a message share a budget of passes times bytes, which takes at most about 40 ms. It suffices for
-     * {@link #MAX_TOTAL_PASSES} over 2 KiB, and for 32 passes over the largest message. A test that does not fit fails,
-     * and leaves the budget to cheaper tests.
+     * The work that all tests of one message or one state may cause, in passes times bytes. It takes at most about
+     * 40 ms, and suffices for {@link #MAX_TOTAL_PASSES} over 2 KiB, and for 32 passes over the largest message. A test
+     * that does not fit fails, and leaves the budget to cheaper tests. Not thread-safe.
+     */
+    public static final class Budget {
+
+        private long left = MAX_TOTAL_PASSES * 2_048L;
+        private int skippedTests;
+
+        /** Returns the number of tests that have failed because they did not fit into the budget. */
+        public int skippedTests() {
+            return skippedTests;
+        }
+    }
+
+    /**
+     * A message or a value of the state, prepared for testing against all alarms. The payload is parsed at most once.
+     * Not thread-safe.
      */
     public static final class Input {
 
@@ -136,12 +163,10 @@ public final class AlarmCondition {
 
         private final Variables message;
         private final long time;
-        private final Supplier<Map<String, String>> entityProperties;
-        private long budget = MAX_TOTAL_PASSES * 2_048L;
-        private boolean hasSkippedTests;
+        private final Budget budget;
 
         /**
-         * Creates the input for one message.
+         * Creates the input for one message, with a {@link Budget} of its own.
          *
          * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed
          * @param time the time of the message, in milliseconds since 1970
@@ -156,7 +181,18 @@ public final class AlarmCondition {
                 Supplier<Map<String, String>> entityProperties) {
             this.message = new Variables(topic, entity, userProperties, payload, entityProperties);
             this.time = time;
-            this.entityProperties = entityProperties;
+            this.budget = new Budget();
+        }
+
+        /**
+         * Creates the input for a value of the latest state.
+         *
+         * @param time the present, in milliseconds since 1970
+         */
+        public Input(ContentFilter.Input value, long time, Budget budget) {
+            this.message = value.variables;
+            this.time = time;
+            this.budget = budget;
         }
 
         /**
@@ -166,11 +202,11 @@ public final class AlarmCondition {
          */
         public Verdict test(AlarmCondition condition, Map<String, String> geofence) {
             long cost = cost(condition, geofence);
-            if (cost > budget) {
-                hasSkippedTests = true;
+            if (cost > budget.left) {
+                budget.skippedTests++;
                 return Verdict.FAILED;
             }
-            budget -= cost;
+            budget.left -= cost;
             return condition.compiled.test(with(geofence));
         }
 
@@ -179,14 +215,24 @@ public final class AlarmCondition {
             if (condition.readsProperties()) {
                 // The variable gets its value here, because CEL would turn an exception into a failed test.
                 var unused = message.find(Variables.PROPERTIES);
-                size = Math.max(size, EntityExpression.size(entityProperties.get()));
+                size = Math.max(size, EntityExpression.size(message.entityProperties()));
             }
             return condition.passes() * Math.max(MIN_CHARGED_SIZE, size);
         }
 
         /** Returns whether a {@link #test} has failed because it did not fit into the budget. */
         public boolean hasSkippedTests() {
-            return hasSkippedTests;
+            return budget.skippedTests > 0;
+        }
+
+        /** Returns whether the payload has {@code null} in place of a value that the condition reads. */
+        public boolean removesValueOf(AlarmCondition condition) {
+            for (VariablePath path : condition.payloadPaths) {
+                if (json().filter(path::endsAtNullIn).isPresent()) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private CelVariableResolver with(Map<String, String> geofence) {
@@ -202,7 +248,7 @@ public final class AlarmCondition {
          * of the message or of the geofence. Takes about a millisecond.
          */
         public String describeFailure(AlarmCondition condition, Map<String, String> geofence) {
-            if (cost(condition, geofence) > budget && hasSkippedTests) {
+            if (cost(condition, geofence) > budget.left && hasSkippedTests()) {
                 return "the message is too large for so many tests";
             }
             return condition.compiled.identifiers().contains("payload") && json().isEmpty()

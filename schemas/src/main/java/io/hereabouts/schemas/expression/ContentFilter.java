@@ -154,9 +154,15 @@ public final class ContentFilter {
             this.variables = new Variables(topic, entity, properties, payload);
         }
 
-        /** Creates the input for a payload of the latest state, with the properties of its entity. */
-        public Input(String topic, String entity, Map<String, String> properties, ByteBuffer payload) {
-            this.variables = new Variables(topic, entity, List.of(), payload, () -> properties);
+        /**
+         * Creates the input for a payload of the latest state, with the properties of its entity.
+         *
+         * @param payload null if the payload is not known
+         */
+        public Input(String topic, String entity, Map<String, String> properties, @Nullable ByteBuffer payload) {
+            this.variables = payload == null
+                    ? new Variables(topic, entity, List.of(), ByteBuffer.allocate(0), () -> properties).withoutText()
+                    : new Variables(topic, entity, List.of(), payload, () -> properties);
         }
 
         /**

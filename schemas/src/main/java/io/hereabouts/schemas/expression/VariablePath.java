@@ -70,6 +70,15 @@ record VariablePath(String variable, List<Object> steps, boolean isWholeExpressi
         return node;
     }
 
+    /** Returns whether the selected part of the variable's value is null, or lies within a part that is null. */
+    boolean endsAtNullIn(JsonNode value) {
+        JsonNode node = value;
+        for (int index = 0; index < steps.size() && !node.isNull(); index++) {
+            node = child(node, steps.get(index));
+        }
+        return node.isNull();
+    }
+
     private static JsonNode child(JsonNode node, Object step) {
         return step instanceof Integer index ? node.path(index) : node.path((String) step);
     }

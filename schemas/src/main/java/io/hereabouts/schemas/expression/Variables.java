@@ -90,6 +90,16 @@ final class Variables implements CelVariableResolver {
         };
     }
 
+    Map<String, String> entityProperties() {
+        return entityProperties.get();
+    }
+
+    /** Makes the payload unknown, so that an expression fails if its result depends on {@code text}. */
+    Variables withoutText() {
+        known.put("text", Optional.empty());
+        return this;
+    }
+
     /** Returns the payload as it was parsed for the variable {@code payload}; empty if that variable has no value. */
     Optional<JsonNode> payloadTree() {
         return find("payload").map(parsed -> tree);

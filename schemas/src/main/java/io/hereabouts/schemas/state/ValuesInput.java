@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ValuesInput {
-
-    private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
 
     private final List<StatePayload> payloads;
     private final String entity;
@@ -58,16 +56,35 @@ public final class ValuesInput {
      * a newer one.
      */
     public Verdict test(ContentFilter filter) {
-        List<StatePayload> relevant = relevantTo(filter);
-        if (relevant.isEmpty()) {
-            return Verdict.FALSE;
+        return test(input -> input.test(filter), filter.readsTopic());
+    }
+
+    /**
+     * Evaluates a condition in the same way as {@link #test(ContentFilter)} evaluates a filter.
+     *
+     * @param readsTopic whether the condition reads the topic name
+     */
+    public Verdict test(Function<ContentFilter.Input, Verdict> condition, boolean readsTopic) {
+        if (!readsTopic) {
+            return testMerged(condition);
         }
-        if (relevant.stream().anyMatch(each -> testTopic(filter, each) == Verdict.TRUE)) {
-            return Verdict.TRUE;
+        List<StatePayload> relevant = new ArrayList<>();
+        for (StatePayload payload : payloads) {
+            Verdict ofTopic = condition.apply(topicOf(payload));
+            if (ofTopic == Verdict.TRUE) {
+                return Verdict.TRUE;
+            }
+            if (ofTopic == Verdict.FAILED) {
+                relevant.add(payload);
+            }
         }
+        return relevant.isEmpty() ? Verdict.FALSE : with(relevant).testMerged(condition);
+    }
+
+    private Verdict testMerged(Function<ContentFilter.Input, Verdict> condition) {
         Verdict best = Verdict.FAILED;
-        for (ContentFilter.Input input : selectedBy(filter).merged()) {
-            Verdict verdict = input.test(filter);
+        for (ContentFilter.Input input : merged()) {
+            Verdict verdict = condition.apply(input);
             best = best == Verdict.TRUE || verdict == Verdict.FAILED ? best : verdict;
         }
         return best;
@@ -75,21 +92,20 @@ public final class ValuesInput {
 
     /** Returns the input without the payloads whose topic name alone makes a filter false. */
     public ValuesInput selectedBy(ContentFilter filter) {
-        return filter.readsTopic() ? new ValuesInput(new Values(relevantTo(filter)), entity, properties) : this;
-    }
-
-    private List<StatePayload> relevantTo(ContentFilter filter) {
-        return payloads.stream()
-                .filter(each -> testTopic(filter, each) != Verdict.FALSE)
-                .toList();
-    }
-
-    private Verdict testTopic(ContentFilter filter, StatePayload payload) {
         return filter.readsTopic()
-                ? withoutPayload
-                        .computeIfAbsent(payload.getTopic(), topic -> inputOf(topic, null))
-                        .test(filter)
-                : Verdict.FAILED;
+                ? with(payloads.stream()
+                        .filter(each -> topicOf(each).test(filter) != Verdict.FALSE)
+                        .toList())
+                : this;
+    }
+
+    private ValuesInput with(List<StatePayload> selected) {
+        return new ValuesInput(new Values(selected), entity, properties);
+    }
+
+    /** Returns an input with the topic name of a payload, but without the payload. */
+    private ContentFilter.Input topicOf(StatePayload payload) {
+        return withoutPayload.computeIfAbsent(payload.getTopic(), topic -> inputOf(topic, null));
     }
 
     /**
@@ -191,6 +207,6 @@ public final class ValuesInput {
     }
 
     private ContentFilter.Input inputOf(String topic, @Nullable ByteBuffer payload) {
-        return new ContentFilter.Input(topic, entity, properties, Objects.requireNonNullElse(payload, NO_PAYLOAD));
+        return new ContentFilter.Input(topic, entity, properties, payload);
     }
 }

@@ -22,9 +22,21 @@ public final class Alarm {
             return verdict;
         }
 
-        Optional<String> problem() {
-            return failures.problem("message");
+        Verdict test(TestedState state, Map<String, String> geofence) {
+            Verdict verdict = state.test(condition, geofence);
+            failures.count(verdict == Verdict.FAILED, () -> state.describeFailure(condition, geofence));
+            return verdict;
         }
+    }
+
+    /** What a test of the state says about an alarm. */
+    enum Finding {
+        HOLDS,
+        ENDS,
+        /** The state lacks a value that {@code raise} needs. */
+        NO_VALUE,
+        /** The test would have taken too much work. */
+        SKIPPED
     }
 
     private final AlarmRule rule;
@@ -35,8 +47,10 @@ public final class Alarm {
     public Alarm(AlarmRule rule) {
         AlarmCondition clears = rule.clear();
         this.rule = rule;
-        this.raise = new Monitored(rule.raise(), new RecentFailures("raise"));
-        this.clear = clears == null ? null : new Monitored(clears, new RecentFailures("clear"));
+        // Any number of entities may lack a value in their state, as parked phones lack a speed.
+        long tolerated = rule.testsState() ? Long.MAX_VALUE : RecentFailures.TOLERATED;
+        this.raise = new Monitored(rule.raise(), new RecentFailures("raise", tolerated));
+        this.clear = clears == null ? null : new Monitored(clears, new RecentFailures("clear", tolerated));
         this.clearsFromAnyTopic = clears != null && clears.concernsOtherMessagesThan(rule.raise());
     }
 
@@ -69,8 +83,35 @@ public final class Alarm {
         };
     }
 
+    /** Returns whether a message removes a value that {@code raise} reads, and so does not satisfy {@code raise}. */
+    boolean losesValueBy(AlarmCondition.Input message, Map<String, String> geofence) {
+        return message.removesValueOf(rule.raise()) && message.test(rule.raise(), geofence) != Verdict.TRUE;
+    }
+
+    /**
+     * Tests the state. A state can satisfy both conditions for a long time. Then {@code clear} prevails, so that the
+     * alarm does not alternate.
+     */
+    Finding test(TestedState state, Map<String, String> geofence, boolean isRaised) {
+        if (state.isEmpty()) {
+            return Finding.NO_VALUE;
+        }
+        int skipped = state.skippedTests();
+        Verdict raises = raise.test(state, geofence);
+        boolean holds = raises == Verdict.TRUE || (isRaised && clear != null);
+        boolean clears = holds && clear != null && clear.test(state, geofence) == Verdict.TRUE;
+        if (state.skippedTests() > skipped) {
+            return Finding.SKIPPED;
+        }
+        if (raises == Verdict.FAILED && !clears) {
+            return Finding.NO_VALUE;
+        }
+        return holds && !clears ? Finding.HOLDS : Finding.ENDS;
+    }
+
     /** Returns a message for the operator if a condition keeps failing; see {@link RecentFailures}. */
     public Optional<String> problem() {
-        return raise.problem().or(() -> Optional.ofNullable(clear).flatMap(Monitored::problem));
+        String input = rule.testsState() ? "state" : "message";
+        return raise.failures.problem(input).or(() -> clear == null ? Optional.empty() : clear.failures.problem(input));
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.alarm;
 
+import com.google.common.collect.Collections2;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -19,9 +20,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored alarms of one entity, with one track for each rule. {@link LiveAlarms}, {@link LateAlarms} and
- * {@link ReplayedAlarmSpans} choose the messages that a rule tests, and {@link OpenAlarms} decides the events. This
- * class holds their results, and applies changes of rules and geofences to them.
+ * The stored alarms of one entity, with one track for each rule. {@link LiveAlarms}, {@link StateAlarms},
+ * {@link LateAlarms} and {@link ReplayedAlarmSpans} choose what a rule tests, and {@link OpenAlarms} decides the
+ * events. This class holds their results, and applies changes of rules and geofences to them.
  *
  * <p>An instance is a working copy that belongs to an {@code EntityTrack}. Times are epoch milliseconds. Not
  * thread-safe.
@@ -111,6 +112,14 @@ public final class EntityAlarms {
     /** Returns the alarms of the current rules, in the order of their document. */
     Collection<Alarm> all() {
         return byName.values();
+    }
+
+    Collection<Alarm> onMessages() {
+        return Collections2.filter(all(), alarm -> !alarm.rule().testsState());
+    }
+
+    Collection<Alarm> onState() {
+        return Collections2.filter(all(), alarm -> alarm.rule().testsState());
     }
 
     private @Nullable AlarmRule ruleOf(AlarmTrack track) {

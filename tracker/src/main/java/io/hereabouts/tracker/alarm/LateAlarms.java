@@ -68,7 +68,7 @@ public final class LateAlarms {
      */
     public boolean reserveGaps(Report report) {
         boolean isInGap = false;
-        for (Alarm alarm : alarms.all()) {
+        for (Alarm alarm : alarms.onMessages()) {
             AlarmTrack track = alarms.trackOf(alarm);
             boolean hasGaps = !track.getGaps().isEmpty() || where.isOutsideFixed(alarm.rule());
             if (hasGaps && alarm.rule().topic().matches(report.topic())) {
@@ -102,7 +102,7 @@ public final class LateAlarms {
     public void apply(MessageContent message) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
-        for (Alarm alarm : alarms.all()) {
+        for (Alarm alarm : alarms.onMessages()) {
             AlarmRule rule = alarm.rule();
             if (report.isForAlarms() && rule.topic().matches(report.topic())) {
                 AlarmTopics topics = AlarmTopics.of(alarms.trackOf(alarm), report);
@@ -214,13 +214,13 @@ public final class LateAlarms {
     }
 
     public boolean hasCrowdedGaps() {
-        return alarms.all().stream()
+        return alarms.onMessages().stream()
                 .anyMatch(alarm -> GAPS.isCrowded(alarms.trackOf(alarm).getGaps()));
     }
 
     /** Ends a batch of calls of {@link #apply}, before its events are published. */
     public void endBatch() {
-        for (Alarm alarm : alarms.all()) {
+        for (Alarm alarm : alarms.onMessages()) {
             replaceGaps(alarm, gap -> !GAPS.isSettled(gap), this::join);
             long held = lastHeld(alarms.trackOf(alarm));
             if (where.isOutsideFixed(alarm.rule()) && held != Uptime.NEVER) {
@@ -283,13 +283,14 @@ public final class LateAlarms {
 
     /** Settles the gaps into which no late message has arrived for a while by the end of the uptime. */
     public void settleGaps(Uptime uptime) {
-        alarms.all().forEach(alarm -> replaceGaps(alarm, gap -> GAPS.due(gap, uptime) <= uptime.until(), this::settle));
+        alarms.onMessages()
+                .forEach(alarm -> replaceGaps(alarm, gap -> GAPS.due(gap, uptime) <= uptime.until(), this::settle));
     }
 
     /** Returns when the next gap must be settled; {@link Uptime#NEVER} if all are settled. */
     public long nextSettling(Uptime uptime) {
         long next = Uptime.NEVER;
-        for (Alarm alarm : alarms.all()) {
+        for (Alarm alarm : alarms.onMessages()) {
             next = Math.min(next, GAPS.nextDue(alarms.trackOf(alarm).getGaps(), uptime));
         }
         return next;

@@ -14,9 +14,9 @@ import io.hereabouts.tracker.time.Uptime;
 import java.util.List;
 
 /**
- * Tests the live messages of one entity against the alarms, and fires the timers of {@code for}. Each rule orders the
- * messages of each topic name by their times, and leaves those that are late to {@link LateAlarms}. Times are epoch
- * milliseconds. Not thread-safe.
+ * Tests the live messages of one entity against the alarms on messages, and fires all timers of {@code for}. Each rule
+ * orders the messages of each topic name by their times, and leaves those that are late to {@link LateAlarms}. Times
+ * are epoch milliseconds. Not thread-safe.
  */
 public final class LiveAlarms {
 
@@ -35,7 +35,7 @@ public final class LiveAlarms {
      */
     public void apply(MessageContent message, boolean isLatestFix) {
         Report report = message.report();
-        for (Alarm alarm : alarms.all()) {
+        for (Alarm alarm : alarms.onMessages()) {
             AlarmTrack track = alarms.trackOf(alarm);
             boolean matches = alarm.rule().topic().matches(report.topic());
             if (matches || !track.getAlarms().isEmpty()) {
@@ -110,7 +110,7 @@ public final class LiveAlarms {
                     .toList();
             if (!due.isEmpty()) {
                 OpenAlarms open = alarms.open(track, alarms.now(), where.now(rule));
-                due.forEach(each -> open.raiseByTimer(rule, each));
+                due.forEach(each -> open.raiseByTimer(rule, each, rule.testsState() ? due(rule, each, uptime) : 0));
                 alarms.update(track, open, track.getGaps());
             }
         }

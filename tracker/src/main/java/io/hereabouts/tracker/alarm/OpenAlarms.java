@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import io.hereabouts.tracker.alarm.Alarm.Finding;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.alarm.Whereabouts.Scope;
 import io.hereabouts.tracker.geofence.CollectionRules;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -47,6 +49,9 @@ final class OpenAlarms {
 
     /** The reason if a fix has taken the entity into a geofence, and the rule applies only outside. */
     private static final String ENTERED = "entered";
+
+    /** The reason if a value that the condition reads has been removed. */
+    private static final String NO_VALUE = "no-value";
 
     /**
      * What the events have in common.
@@ -89,12 +94,15 @@ final class OpenAlarms {
     private boolean test(Alarm alarm, MessageContent message, AlarmTopics topics, Scope scope) {
         OpenAlarm open = byGeofence.get(scope.visit().getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
-        List<Integer> holders = open == null || alarm.clearsFromAnyTopic(isRaised)
+        boolean hasNoValue = alarm.losesValueBy(message.input(), scope.properties());
+        List<Integer> holders = open == null || (alarm.clearsFromAnyTopic(isRaised) && !hasNoValue)
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
         boolean isHolder = holders.remove((Integer) topics.current());
         holders.removeIf(topics::hasStopped);
-        Verdict verdict = alarm.test(message.input(), scope.properties(), isRaised && (isHolder || holders.isEmpty()));
+        Verdict verdict = hasNoValue
+                ? Verdict.FALSE
+                : alarm.test(message.input(), scope.properties(), isRaised && (isHolder || holders.isEmpty()));
         if (verdict == Verdict.FAILED) {
             return false;
         }
@@ -102,39 +110,63 @@ final class OpenAlarms {
             holders.add(topics.current());
         }
         if (open != null && holders.isEmpty()) {
-            close(open, null, message.payload());
+            close(open, hasNoValue ? NO_VALUE : null, message.payload());
         } else if (open != null && !holders.equals(open.getHolders())) {
             open = put(open, open.getSince(), open.getPending(), holders);
         }
         if (verdict == Verdict.TRUE && !isRaised && scope.mayRaise()) {
             Report report = message.report();
-            OpenAlarm held = open == null ? open(alarm.rule(), report.topic(), scope, holders) : open;
-            hold(alarm.rule(), held, message.payload(), report.appendedAt());
+            OpenAlarm held = open == null ? open(alarm.rule(), report.topic(), scope, holders, occasion.time) : open;
+            hold(alarm.rule(), held, occasion.time, message.payload(), report.appendedAt());
         }
         return true;
     }
 
-    private OpenAlarm open(AlarmRule definition, String topic, Scope scope, List<Integer> holders) {
+    /**
+     * Tests the state once or, if the rule has a collection, for each geofence that the entity is in.
+     *
+     * @param measuredAt the event time of the state if a message has just changed it. Otherwise the test adds no time
+     *     to a pending alarm, because only the timer knows of outages and backlogs.
+     */
+    void test(Alarm alarm, TestedState state, OptionalLong measuredAt) {
+        AlarmRule definition = alarm.rule();
+        for (Scope scope : occasion.where.scopesOf(definition, occasion.place, Uptime.NEVER, state.time())) {
+            OpenAlarm open = byGeofence.get(scope.visit().getGeofence());
+            boolean isRaised = open != null && open.getPending() == null;
+            Finding finding = alarm.test(state, scope.properties(), isRaised);
+            if (finding == Finding.HOLDS && !isRaised && scope.mayRaise()) {
+                OpenAlarm held = open == null
+                        ? open(definition, state.newestTopic(), scope, List.of(), measuredAt.orElse(occasion.time))
+                        : open;
+                hold(definition, held, measuredAt.orElse(held.getSince()), state.payload(), occasion.time);
+            } else if (open != null && (finding == Finding.ENDS || finding == Finding.NO_VALUE)) {
+                close(open, finding == Finding.NO_VALUE ? NO_VALUE : null, state.payload());
+            }
+        }
+    }
+
+    private OpenAlarm open(AlarmRule definition, String topic, Scope scope, List<Integer> holders, long since) {
         return new OpenAlarm(
                 Objects.requireNonNullElse(definition.collection(), NONE),
                 scope.visit().getGeofence(),
                 scope.visit().getProperties(),
                 topic,
-                occasion.time,
+                since,
                 null,
                 holders,
-                occasion.time);
+                since);
     }
 
-    /** Applies a payload that satisfies {@code raise} to an alarm that is new or pending. */
-    private void hold(AlarmRule definition, OpenAlarm open, CopiedPayload payload, long appendedAt) {
-        long millis = Math.max(0, occasion.time - open.getSince());
+    /** Applies a payload that satisfies {@code raise} at an event time to an alarm that is new or pending. */
+    private void hold(
+            AlarmRule definition, OpenAlarm open, long time, @Nullable CopiedPayload payload, long appendedAt) {
+        long millis = Math.max(0, time - open.getSince());
         if (millis >= definition.forMillis()) {
-            payload.addTo(raise(open, occasion.time));
+            raise(open, occasion.time, payload);
         } else if (open.getPending() == null || millis > open.getPending().getMillis()) {
             // A duplicate adds no time, so it leaves the timer running.
-            PendingAlarm pending = new PendingAlarm(
-                    definition.raise().hashCode(), millis, appendedAt, occasion.isReplayed ? null : payload.toStore());
+            ByteBuffer stored = occasion.isReplayed || payload == null ? null : payload.toStore();
+            PendingAlarm pending = new PendingAlarm(definition.raise().hashCode(), millis, appendedAt, stored);
             put(open, open.getSince(), pending, open.getHolders());
         }
     }
@@ -195,7 +227,7 @@ final class OpenAlarms {
         if (pending != null
                 && pending.getCondition() == definition.raise().hashCode()
                 && open.getSince() + definition.forMillis() < occasion.time) {
-            raiseByTimer(definition, open);
+            raiseByTimer(definition, open, /* notBefore= */ 0);
         }
     }
 
@@ -209,7 +241,7 @@ final class OpenAlarms {
         for (OpenAlarm next : after) {
             OpenAlarm open = before.remove(next.getGeofence());
             if (next.getPending() == null && (open == null || open.getPending() != null)) {
-                var unused = raise(next, occasion.time);
+                raise(next, occasion.time, null);
             }
         }
         for (OpenAlarm ended : before.values()) {
@@ -254,20 +286,22 @@ final class OpenAlarms {
     /**
      * Raises a pending alarm whose timer has elapsed. The time of the event is extrapolated from the device's own
      * clock, so an outage delays the event, but does not change its time.
+     *
+     * @param notBefore the earliest time of the event
      */
-    void raiseByTimer(AlarmRule definition, OpenAlarm open) {
+    void raiseByTimer(AlarmRule definition, OpenAlarm open, long notBefore) {
         PendingAlarm pending = open.getPending();
-        TrackerEvent event = raise(open, open.getSince() + Math.max(definition.forMillis(), pending.getMillis()));
+        long time = open.getSince() + Math.max(definition.forMillis(), pending.getMillis());
         ByteBuffer payload = pending.getPayload();
-        if (payload != null) {
-            new CopiedPayload(payload).addTo(event);
-        }
+        raise(open, Math.max(time, notBefore), payload == null ? null : new CopiedPayload(payload));
     }
 
-    private TrackerEvent raise(OpenAlarm open, long time) {
+    private void raise(OpenAlarm open, long time, @Nullable CopiedPayload payload) {
         TrackerEvent event = emit(EventTopics.RAISED, open, time);
         put(open, event.time(), null, open.getHolders());
-        return event;
+        if (payload != null) {
+            payload.addTo(event);
+        }
     }
 
     /**

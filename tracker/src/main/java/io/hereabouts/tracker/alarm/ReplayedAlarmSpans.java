@@ -1,14 +1,19 @@
 package io.hereabouts.tracker.alarm;
 
+import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.expression.AlarmCondition;
+import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.ReplayedSpans;
 import io.hereabouts.tracker.message.Report;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests the replayed messages of one entity against the alarms. The results are kept in {@link ReplayedSpans}, apart
@@ -22,19 +27,24 @@ public final class ReplayedAlarmSpans {
             (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms(), span.getTopics()));
 
     private final EntityAlarms alarms;
+    private final AlarmCondition.Budget budget = new AlarmCondition.Budget();
 
     public ReplayedAlarmSpans(EntityAlarms alarms) {
         this.alarms = alarms;
     }
 
-    /** Applies a replayed message, after its fix has been applied to the replayed trips. */
-    public void apply(MessageContent message) {
+    /**
+     * Applies a replayed message, after its fix has been applied to the replayed trips.
+     *
+     * @param values the replayed values, including those of the message
+     */
+    public void apply(MessageContent message, Values values) {
         for (Alarm alarm : alarms.all()) {
-            apply(alarm, message);
+            apply(alarm, message, values);
         }
     }
 
-    private void apply(Alarm alarm, MessageContent message) {
+    private void apply(Alarm alarm, MessageContent message, Values values) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
         long time = fix == null ? report.reading().time() : fix.getTime();
@@ -44,7 +54,10 @@ public final class ReplayedAlarmSpans {
                 ? new ReplayedAlarms(time, time, List.of(), List.of())
                 : track.getReplayed().get(index);
         boolean matches = alarm.rule().topic().matches(report.topic());
-        if (time < before.getTime() || (!matches && before.getAlarms().isEmpty())) {
+        TestedState state = stateAt(time, alarm.rule(), report, values);
+        boolean isConcerned =
+                matches || (state != null && fix != null && alarm.rule().readsPlace());
+        if (time < before.getTime() || (!isConcerned && before.getAlarms().isEmpty())) {
             return;
         }
         Place place = alarms.where().replayedAt(alarm.rule(), time, fix);
@@ -52,7 +65,10 @@ public final class ReplayedAlarmSpans {
         AlarmTopics topics = new AlarmTopics(
                 before.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
         open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, matches ? message.payload() : null);
-        boolean isTested = matches && open.test(alarm, message, topics, /* isLatestFix= */ true);
+        boolean isTested = state != null || (matches && open.test(alarm, message, topics, /* isLatestFix= */ true));
+        if (state != null) {
+            open.test(alarm, state, OptionalLong.of(time));
+        }
         if (isTested || open.hasChanged()) {
             List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
             SPANS.add(
@@ -62,5 +78,17 @@ public final class ReplayedAlarmSpans {
             alarms.put(new AlarmTrack(
                     track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
         }
+    }
+
+    /**
+     * Returns the replayed state for a rule that tests the state. Returns null if the message must be tested by itself:
+     * it is the complete result of an aggregate, or the values of a newer replay hide those of its time.
+     */
+    private @Nullable TestedState stateAt(long time, AlarmRule rule, Report report, Values values) {
+        if (!rule.testsState() || report.isResult()) {
+            return null;
+        }
+        TestedState state = new TestedState(values, rule, alarms.where(), time, budget);
+        return state.isEmpty() || state.newestTime() > time ? null : state;
     }
 }

@@ -134,8 +134,7 @@ public final class EntityTrack {
             silence.forget(report.topic());
         }
         if (report.clearsResult()) {
-            values.store(report);
-            alarms.removeTopics(report.topic()::equals);
+            live.clearResult(report);
             return Outcome.APPLIED;
         }
         boolean isFirst = !isHeard();
@@ -146,7 +145,7 @@ public final class EntityTrack {
         if (isFirst) {
             silence.reconcile(where.live().fix());
         }
-        return message.hasSkippedTests() ? Outcome.DEAD_LETTER : outcome;
+        return message.hasSkippedTests() || live.hasSkippedTests() ? Outcome.DEAD_LETTER : outcome;
     }
 
     /** Applies the late messages and settles their gaps, without waiting for the end of the upload. */
@@ -181,6 +180,16 @@ public final class EntityTrack {
      */
     public void fireTimers(Uptime uptime) {
         live.fireTimers(uptime);
+    }
+
+    /**
+     * Tests the alarms on the state. Call it before {@link #fireTimers}, so that no timer raises an alarm whose
+     * condition has ended.
+     *
+     * @param processed the uptime whose publications have all been applied
+     */
+    public void testState(Uptime processed) {
+        live.testState(processed.until() == 0 ? 0 : Math.max(processed.until(), lastHeard));
     }
 
     /**

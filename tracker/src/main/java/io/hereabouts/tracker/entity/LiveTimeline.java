@@ -3,8 +3,10 @@ package io.hereabouts.tracker.entity;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LiveAlarms;
+import io.hereabouts.tracker.alarm.StateAlarms;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
 import io.hereabouts.tracker.geofence.LateFixes;
@@ -31,6 +33,7 @@ final class LiveTimeline {
     private final CollectionRules rules;
     private final Trip trip;
     private final LiveAlarms liveAlarms;
+    private final StateAlarms stateAlarms;
 
     LiveTimeline(EntityValues values, SilenceTimers silence, EntityAlarms alarms, LateTimeline late) {
         this.values = values;
@@ -40,6 +43,8 @@ final class LiveTimeline {
         this.rules = alarms.where().rules();
         this.trip = alarms.where().live();
         this.liveAlarms = new LiveAlarms(alarms);
+        this.stateAlarms = new StateAlarms(
+                alarms, values::live, topic -> TrackerTopics.isAggregate(topic) && !silence.isLive(topic));
     }
 
     /**
@@ -69,6 +74,7 @@ final class LiveTimeline {
         // 5. The alarms come after the location, because an alarm can depend on a visit.
         if (report.isForAlarms()) {
             liveAlarms.apply(message, isLatestFix);
+            stateAlarms.afterMessage(report);
         }
         late.hold(report, reservation);
         return fix == null || isLatestFix ? Outcome.APPLIED : Outcome.LATE;
@@ -78,6 +84,14 @@ final class LiveTimeline {
     void applyWill(MessageContent will) {
         values.store(will.report());
         liveAlarms.apply(will, /* isLatestFix= */ false);
+        stateAlarms.afterMessage(will.report());
+    }
+
+    /** Applies the message that removes the result of an aggregate from a place. */
+    void clearResult(Report report) {
+        values.store(report);
+        alarms.removeTopics(report.topic()::equals);
+        stateAlarms.afterMessage(report);
     }
 
     /** Returns whether a live publication is the same {@link Reading} as the last one on its topic name. */
@@ -122,6 +136,7 @@ final class LiveTimeline {
             reconcileVisits();
             trip.fireDwellTimers(before);
         }
+        stateAlarms.beforeMessage(report);
         if (liveAlarms.nextDue(proven) <= proven.until()) {
             reconcileVisits();
             liveAlarms.fireTimers(proven, report.reading().time());
@@ -143,15 +158,34 @@ final class LiveTimeline {
         late.endUpload(uptime);
         trip.fireDwellTimers(uptime);
         liveAlarms.fireTimers(uptime, Uptime.NEVER);
-        trip.exitStale(uptime.before(rules.moving().completeUntil()));
-        alarms.reconcile(TrackerEvent.STALE);
+        exitStale(uptime.before(rules.moving().completeUntil()));
         silence.reconcile(trip.fix());
         silence.fire(uptime, trip.fix());
+    }
+
+    /** Ends the visits to moving geofences that no longer report, so that the entity can now be outside all of them. */
+    private void exitStale(Uptime uptime) {
+        boolean isDue = trip.nextStale(uptime) <= uptime.until();
+        trip.exitStale(uptime);
+        alarms.reconcile(TrackerEvent.STALE);
+        if (isDue) {
+            stateAlarms.testAllAgain();
+        }
+    }
+
+    /** See {@link StateAlarms#testAll}. */
+    void testState(long present) {
+        stateAlarms.testAll(present);
+    }
+
+    boolean hasSkippedTests() {
+        return stateAlarms.hasSkippedTests();
     }
 
     /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */
     long nextDue(Uptime uptime) {
         long ofVisits = Math.min(Math.min(trip.nextDue(uptime), trip.nextStale(uptime)), late.nextDue(uptime));
-        return Math.min(ofVisits, Math.min(silence.nextDue(uptime), liveAlarms.nextDue(uptime)));
+        long ofAlarms = Math.min(liveAlarms.nextDue(uptime), stateAlarms.nextDue());
+        return Math.min(Math.min(ofVisits, ofAlarms), silence.nextDue(uptime));
     }
 }

@@ -23,7 +23,7 @@ record ReplayedTimeline(EntityValues values, EntityAlarms alarms) {
         Fix fix = report.fix();
         boolean isNew = fix == null || move(fix, message);
         if (report.isForAlarms()) {
-            new ReplayedAlarmSpans(alarms).apply(message);
+            new ReplayedAlarmSpans(alarms).apply(message, values.replayed());
         }
         return isNew ? Outcome.REPLAYED : Outcome.LATE;
     }

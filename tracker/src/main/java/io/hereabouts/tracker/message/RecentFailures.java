@@ -16,6 +16,7 @@ public final class RecentFailures {
     public static final int TOLERATED = 1_000;
 
     private final String key;
+    private final long tolerated;
 
     /** The number of further failures that are tolerated; negative while the failures are a problem. */
     private final AtomicLong tolerance = new AtomicLong();
@@ -24,7 +25,13 @@ public final class RecentFailures {
 
     /** @param key the key of the expression in its rule, such as {@code raise} */
     public RecentFailures(String key) {
+        this(key, TOLERATED);
+    }
+
+    /** Creates an instance that tolerates another number of failures than {@link #TOLERATED}. */
+    public RecentFailures(String key, long tolerated) {
         this.key = key;
+        this.tolerated = tolerated;
     }
 
     /**
@@ -37,8 +44,8 @@ public final class RecentFailures {
             if (tolerance.getAndDecrement() == 0) {
                 cause = description.get();
             }
-        } else if (tolerance.get() != TOLERATED) {
-            tolerance.set(TOLERATED);
+        } else if (tolerance.get() != tolerated) {
+            tolerance.set(tolerated);
         }
     }
 

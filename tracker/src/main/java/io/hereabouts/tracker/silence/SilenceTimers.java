@@ -136,6 +136,11 @@ public final class SilenceTimers {
         return topics.stream().anyMatch(known -> !TrackerTopics.isAggregate(known.getTopic()));
     }
 
+    /** Returns whether a topic name is among those of the entity's most recent live publications. */
+    public boolean isLive(String topic) {
+        return topics.stream().anyMatch(known -> known.getTopic().equals(topic));
+    }
+
     /** Forgets that a topic name has had live publications. */
     public void forget(String topic) {
         topics.removeIf(known -> known.getTopic().equals(topic));

@@ -73,7 +73,9 @@ public final class DamagedStores {
         }
     }
 
-    /** Notes that Kafka Streams has stopped without a failure. If that fails, the next start only rebuilds the stores. */
+    /**
+     * Notes that Kafka Streams has stopped without a failure. If that fails, the next start only rebuilds the stores.
+     */
     public static void markClosed(Path application) {
         var unused = application.resolve(OPEN).toFile().delete();
     }

@@ -161,6 +161,24 @@ class AlarmsTest {
     }
 
     @Test
+    void shouldClearWhenTheValueIsRemovedButNotForAHeartbeat() throws Exception {
+        tracker.useRules(FAST.replace("}}", ", clear: 'payload.speed < 20'}}"));
+        Publication.Builder unknown = tracker.message("fleet/7", "{\"speed\":null}");
+
+        assertThat(send(unknown)).isEmpty();
+        assertThat(problems()).isEmpty();
+        assertThat(send(speed(60), tracker.message("fleet/7", "{\"door\":null}")))
+                .containsExactly("raised 60");
+        assertThat(send(unknown)).containsExactly("cleared no-value null");
+    }
+
+    @Test
+    void shouldStayRaisedIfOnlyAnotherSensorLosesItsValue() throws Exception {
+        assertThat(send(speed(60), tracker.message("fleet/7/trailer", "{\"speed\":null}")))
+                .containsExactly("raised 60");
+    }
+
+    @Test
     void shouldIgnoreLateMessagesAndDuplicates() throws Exception {
         Publication.Builder first = speed(60);
         tracker.pass(ofSeconds(1));
