@@ -85,6 +85,7 @@ final class Sweep {
         }
         EntityTrack track = tracks.load(member, EntityQuota.SILENCE_RULES, null);
         track.fireTimers(Uptime.NONE);
-        return tracks.save(member, null, track);
+        tracks.save(member, null, track);
+        return true;
     }
 }

@@ -1,12 +1,12 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.MemberScan;
@@ -33,9 +33,6 @@ final class Tracks {
      * delay, it must stay well below the two seconds within which a position counts.
      */
     static final Duration WRITE_CHECK_INTERVAL = Duration.ofMillis(100);
-
-    static final String TOO_LARGE = "the entity's state would exceed " + EntityStore.MAX_RECORD_BYTES
-            + " bytes, because of too many geofences or alarms at once, or very long topic names";
 
     private static final Logger LOG = LoggerFactory.getLogger(Tracks.class);
 
@@ -83,10 +80,8 @@ final class Tracks {
     /**
      * Saves an entity in the state store, and writes its events. The entity is also written to the Kafka topic
      * {@code state}, unless it was written there less than a second ago, or there is nothing to say about it yet.
-     *
-     * @return false if nothing was saved or written, because the entity's state is too large
      */
-    boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+    void save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context.currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean isListed = writtenAt != 0 || track.isWorthListing();
@@ -96,13 +91,7 @@ final class Tracks {
             track.updateContributions(timers.processed());
         }
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
-        if (!store.put(entity, state, stored == null)) {
-            track.endUploadEarly();
-            state = track.toRecord(state.getWrittenAt(), state.getWritten());
-            if (!store.put(entity, state, stored == null) && !putWithoutGaps(entity, state, stored == null)) {
-                return false;
-            }
-        }
+        store.put(entity, state, stored == null);
         output.storeChanged();
         output.events(entity, track.events());
         track.contributionRecords().forEach(output::contribution);
@@ -113,26 +102,6 @@ final class Tracks {
             unwritten.putIfAbsent(entity, now);
         }
         timers.schedule(entity, track);
-        return true;
-    }
-
-    /** Stores a smaller state. Each gap copies the visits, and the present matters more than late messages. */
-    private boolean putWithoutGaps(String entity, TrackedEntity state, boolean isNew) {
-        TrackedEntity.Builder copy =
-                TrackedEntity.newBuilder(state).setTripGaps(List.of()).setLateMessages(List.of());
-        copy.getAlarmTracks()
-                .replaceAll(
-                        track -> AlarmTrack.newBuilder(track).setGaps(List.of()).build());
-        boolean fits = store.put(entity, copy.build(), isNew);
-        if (fits && !state.getLateMessages().isEmpty()) {
-            // Only so many events are computed at once, so some messages can still be waiting.
-            LOG.warn(
-                    "{} late messages of {} cause no events: {}",
-                    state.getLateMessages().size(),
-                    entity,
-                    TOO_LARGE);
-        }
-        return fits;
     }
 
     /** Calls {@link #refresh(String, TrackedEntity, Uptime)} if the entity has a state. */
@@ -147,22 +116,17 @@ final class Tracks {
     void refresh(String entity, TrackedEntity stored, Uptime processed) {
         EntityTrack track = load(entity, stored.getOwner(), stored);
         track.reconcileVisits();
-        if (!fireTimersAndSave(entity, stored, track, processed)) {
-            LOG.warn("Entity {} does not enter the new geofences at its last fix: {}", entity, TOO_LARGE);
-            var unused = fireTimersAndSave(entity, stored, load(entity, stored.getOwner(), stored), processed);
-        }
-    }
-
-    /** Returns false if nothing was saved or written, because the entity's state is too large. */
-    private boolean fireTimersAndSave(String entity, TrackedEntity stored, EntityTrack track, Uptime processed) {
         track.testState(timers.processed());
         track.fireTimers(processed);
         track.updateContributions(timers.processed());
         if (track.hasChanged() || !stored.getWritten()) {
-            return save(entity, stored, track);
+            save(entity, stored, track);
+        } else {
+            timers.schedule(entity, track);
         }
-        timers.schedule(entity, track);
-        return true;
+        if (track.hasExceededBudget()) {
+            LOG.warn("Some geofences or alarms do not apply to entity {}: {}", entity, StateBudget.EXCEEDED);
+        }
     }
 
     /** Writes the entities to the Kafka topic {@code state} whose last change has waited for a second. */

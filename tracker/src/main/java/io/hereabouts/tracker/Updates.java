@@ -6,9 +6,9 @@ import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.time.ClockSetBack;
 import io.hereabouts.tracker.time.TimerClock;
-import java.util.Optional;
 import org.apache.kafka.streams.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
@@ -38,54 +38,58 @@ final class Updates {
 
     /** Applies a report. Its record becomes a dead letter if only a part of the report can be applied. */
     Outcome apply(Report report, Record<byte[], byte[]> record) {
-        TrackedEntity stored = store.get(report.entity());
-        if (report.clearsResult()) {
-            return stored == null ? Outcome.SKIPPED : clearResult(report, stored);
+        String entity = report.entity();
+        TrackedEntity stored = store.get(entity);
+        if (isPointless(report, stored)) {
+            return Outcome.SKIPPED;
         }
-        if (report.isWill()) {
-            return stored == null || stored.getLastHeard() == EntityTrack.NOT_HEARD
-                    ? Outcome.SKIPPED
-                    : applyAndSave(report, stored, stored.getOwner()).orElse(Outcome.SKIPPED);
-        }
-        String owner = stored == null ? report.sender() : stored.getOwner();
-        if (stored == null && !store.admits(report.entity(), owner, /* isReplayed= */ !report.isLive())) {
+        if (stored == null && !store.admits(entity, report.sender(), /* isReplayed= */ !report.isLive())) {
             return Outcome.OVER_LIMIT;
         }
-        String problem = Tracks.TOO_LARGE;
+        EntityTrack track = load(report, stored);
+        Outcome outcome;
         try {
-            Optional<Outcome> outcome = applyAndSave(report, stored, owner);
-            if (outcome.isPresent()) {
-                return outcome.get() == Outcome.DEAD_LETTER
-                        ? deadLetters.write(record, TOO_COMPLEX, TOO_MANY_TESTS)
-                        : outcome.get();
-            }
+            outcome = track.apply(report, clock.latest());
         } catch (TooComplexException e) {
-            problem = e.getMessage();
+            // The publication is applied without its location and its alarms, because the entity did publish, and must
+            // not be reported with the event "silent".
+            track = load(report, stored);
+            var unused = track.apply(report.withoutFixAndAlarms(), clock.latest());
+            tracks.save(entity, stored, track);
+            return deadLetters.write(record, TOO_COMPLEX, e.getMessage());
         }
-        // The publication is applied without its location and its alarms, because the entity did publish, and must not
-        // be reported with the event "silent".
-        var unused = applyAndSave(report.withoutFixAndAlarms(), stored, owner);
-        return deadLetters.write(record, TOO_COMPLEX, problem);
+        tracks.save(entity, stored, track);
+        if (report.clearsResult()) {
+            deleteIfEmpty(entity);
+        }
+        if (track.hasExceededBudget()) {
+            return deadLetters.write(record, TOO_COMPLEX, StateBudget.EXCEEDED);
+        }
+        return outcome == Outcome.DEAD_LETTER ? deadLetters.write(record, TOO_COMPLEX, TOO_MANY_TESTS) : outcome;
     }
 
-    /** Removes the result of an aggregate from a place, and deletes the place's state if nothing else is left. */
-    private Outcome clearResult(Report report, TrackedEntity stored) {
-        Outcome outcome = applyAndSave(report, stored, stored.getOwner()).orElse(Outcome.SKIPPED);
-        TrackedEntity rest = store.get(report.entity());
+    /** Returns whether a report ends something that the tracker does not know: a result, or a client's connection. */
+    private static boolean isPointless(Report report, @Nullable TrackedEntity stored) {
+        return stored == null
+                ? report.clearsResult() || report.isWill()
+                : report.isWill() && stored.getLastHeard() == EntityTrack.NOT_HEARD;
+    }
+
+    private EntityTrack load(Report report, @Nullable TrackedEntity stored) {
+        return stored == null
+                ? tracks.load(report.entity(), report.sender(), null)
+                : tracks.load(
+                        report.entity(), stored.getOwner(), ClockSetBack.stateBefore(report.appendedAt(), stored));
+    }
+
+    /** Deletes the state of a place that has had nothing but the results of aggregates. */
+    private void deleteIfEmpty(String place) {
+        TrackedEntity rest = store.get(place);
         if (rest != null
                 && rest.getFix() == null
                 && rest.getPayloads().isEmpty()
                 && rest.getReplayedPayloads().isEmpty()) {
-            store.delete(report.entity(), rest, /* isErased= */ false);
+            store.delete(place, rest, /* isErased= */ false);
         }
-        return outcome;
-    }
-
-    /** Loads an entity, applies a publication, and saves the result. Returns empty if the new state is too large. */
-    private Optional<Outcome> applyAndSave(Report report, @Nullable TrackedEntity stored, String owner) {
-        EntityTrack track = tracks.load(
-                report.entity(), owner, stored == null ? null : ClockSetBack.stateBefore(report.appendedAt(), stored));
-        Outcome outcome = track.apply(report, clock.latest());
-        return tracks.save(report.entity(), stored, track) ? Optional.of(outcome) : Optional.empty();
     }
 }

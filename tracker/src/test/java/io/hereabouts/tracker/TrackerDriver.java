@@ -160,12 +160,17 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Starts a new task on a copy of the state store, as another tracker does after a failover. */
     public void failOver() throws Exception {
+        restartWith(stored());
+    }
+
+    /** Returns a copy of the records in the state store. */
+    public Map<String, byte[]> stored() {
         Map<String, byte[]> stored = new HashMap<>();
         try (var all =
                 driver.<String, byte[]>getKeyValueStore(TrackerTopology.STORE).all()) {
             all.forEachRemaining(entry -> stored.put(entry.key, entry.value));
         }
-        restartWith(stored);
+        return stored;
     }
 
     /** Starts a new task whose state store has exactly these records. */

@@ -39,6 +39,11 @@ public final class Framing {
         return CODEC.get().encode(record);
     }
 
+    /** Returns the bytes that the Avro binary of a record takes. The record can be a part of another record. */
+    public static int sizeOf(SpecificRecordBase record) {
+        return CODEC.get().sizeOf(record);
+    }
+
     /**
      * Decodes a framed record of any known schema.
      *
@@ -98,16 +103,25 @@ public final class Framing {
         }
 
         byte[] encode(SpecificRecord record) {
-            Schema schema = record.getSchema();
+            out.reset();
+            out.write(0);
+            out.writeInt(schemas.idOf(record.getSchema()));
+            append((SpecificRecordBase) record);
+            return out.toByteArray();
+        }
+
+        int sizeOf(SpecificRecordBase record) {
+            out.reset();
+            append(record);
+            return out.size();
+        }
+
+        private void append(SpecificRecordBase record) {
             try {
-                out.reset();
-                out.write(0);
-                out.writeInt(schemas.idOf(schema));
                 // The generated encoder writes the same bytes as a DatumWriter. It is faster, because it does not
                 // interpret the schema.
-                ((SpecificRecordBase) record).customEncode(encoder);
+                record.customEncode(encoder);
                 encoder.flush();
-                return out.toByteArray();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -7,6 +7,8 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.schemas.state.ValuesInput;
+import io.hereabouts.tracker.message.StateBudget;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -73,16 +75,23 @@ public final class Contributions {
     private final Aggregates aggregates;
     private final Member live;
     private final Member replayed;
+    private final StateBudget budget;
     private final Map<String, SentContribution> sent = new LinkedHashMap<>(0);
     private final Map<String, byte @Nullable []> records = new LinkedHashMap<>(0);
     private boolean changed;
 
     public Contributions(
-            String entity, List<SentContribution> stored, Aggregates aggregates, Member live, Member replayed) {
+            String entity,
+            List<SentContribution> stored,
+            Aggregates aggregates,
+            Member live,
+            Member replayed,
+            StateBudget budget) {
         this.entity = entity;
         this.aggregates = aggregates;
         this.live = live;
         this.replayed = replayed;
+        this.budget = budget;
         stored.forEach(each -> sent.put(each.getRule(), each));
     }
 
@@ -137,7 +146,10 @@ public final class Contributions {
         MaxAge maxAge = new MaxAge(rule.maxAgeMillis(), ContributionKeys.isReplayed(source), expiredUntil)
                 .after(timesOf(member, rule), uptime);
         ByteBuffer value = ByteBuffer.wrap(Framing.encode(evaluate(member, aggregate, maxAge)));
-        return new SentContribution(source, places, value, maxAge.millis, maxAge.expiredUntil);
+        SentContribution after = new SentContribution(source, places, value, maxAge.millis, maxAge.expiredUntil);
+        boolean fits = (before != null && before.getPlaces().equals(places))
+                || budget.grow(Part.PLACES, StateBudget.bytesOf(after) - StateBudget.bytesOf(before));
+        return fits ? after : null;
     }
 
     /** Returns the times whose age can change what a member contributes. */

@@ -9,6 +9,7 @@ import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.tracker.alarm.OpenAlarms.Occasion;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +33,7 @@ public final class EntityAlarms {
     private final Whereabouts where;
     private final long now;
     private final List<TrackerEvent> events;
+    private final StateBudget budget;
     private final Map<String, AlarmTrack> tracks = new LinkedHashMap<>();
     private boolean changed;
 
@@ -47,11 +48,13 @@ public final class EntityAlarms {
             Map<String, Alarm> byName,
             Whereabouts where,
             long now,
-            List<TrackerEvent> events) {
+            List<TrackerEvent> events,
+            StateBudget budget) {
         this.byName = byName;
         this.where = where;
         this.now = now;
         this.events = events;
+        this.budget = budget;
         stored.forEach(track -> tracks.put(track.getRule(), track));
         reconcile(where.isFixed() ? TrackerEvent.CHANGED : TrackerEvent.REMOVED);
         if (where.rules().areStored()) {
@@ -100,13 +103,14 @@ public final class EntityAlarms {
 
     /** Returns a working copy of the live alarms of a track, for events at this time and place. */
     OpenAlarms open(AlarmTrack track, long time, Place place) {
-        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, events);
+        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, events, budget);
         return new OpenAlarms(track.getRule(), track.getAlarms(), occasion);
     }
 
     /** Returns a working copy of the alarms at the end of a replayed span, for events at this time and place. */
     OpenAlarms openReplayed(String rule, ReplayedAlarms span, long time, Place place) {
-        return new OpenAlarms(rule, span.getAlarms(), new Occasion(where, time, place, /* isReplayed= */ true, events));
+        return new OpenAlarms(
+                rule, span.getAlarms(), new Occasion(where, time, place, /* isReplayed= */ true, events, budget));
     }
 
     /** Returns the alarms of the current rules, in the order of their document. */
@@ -129,6 +133,10 @@ public final class EntityAlarms {
 
     public Whereabouts where() {
         return where;
+    }
+
+    public StateBudget budget() {
+        return budget;
     }
 
     long now() {
@@ -190,17 +198,6 @@ public final class EntityAlarms {
             }
         }
         return raised;
-    }
-
-    /** Returns an upper bound on the bytes that {@link #raised} spends on repeating the names of the rules. */
-    public static long repeatedBytes(List<AlarmTrack> stored) {
-        long bytes = 0;
-        for (AlarmTrack track : stored) {
-            long alarms =
-                    Math.max(track.getAlarms().size(), newestReplayed(track).size());
-            bytes += alarms == 0 ? 0 : alarms * Utils.utf8Length(track.getRule());
-        }
-        return bytes;
     }
 
     public boolean hasChanged() {

@@ -13,6 +13,7 @@ import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
@@ -47,7 +48,11 @@ public final class LateAlarms {
      * @param caused the events of that message
      */
     static List<AlarmGap> gapsAfter(
-            AlarmTrack track, AlarmTopics topics, List<OpenAlarm> after, List<TrackerEvent> caused) {
+            AlarmTrack track,
+            AlarmTopics topics,
+            List<OpenAlarm> after,
+            List<TrackerEvent> caused,
+            StateBudget budget) {
         if (!Gaps.isGap(topics.lastTime(), topics.time())) {
             return track.getGaps();
         }
@@ -56,7 +61,8 @@ public final class LateAlarms {
         GAPS.append(
                 gaps,
                 new AlarmGap(bounds, topics.current(), track.getAlarms(), after),
-                gap -> gap.getTopic() == topics.current());
+                gap -> gap.getTopic() == topics.current(),
+                budget);
         return gaps;
     }
 
@@ -181,13 +187,21 @@ public final class LateAlarms {
                 alarm, other -> other.getTopic() == gap.getTopic() && GAPS.isFilledBefore(other, time), this::settle);
         AlarmTrack track = alarms.trackOf(alarm);
         List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
-        gaps.remove(gap);
+        GAPS.remove(gaps, gap, alarms.budget());
         Gap bounds = gap.getBounds();
         Gap rest = Gaps.fill(bounds, time, message.report().appendedAt(), caused, events);
-        GAPS.add(gaps, new AlarmGap(rest, gap.getTopic(), open.toRecords(), gap.getAfter()), track.getTime());
+        GAPS.add(
+                gaps,
+                new AlarmGap(rest, gap.getTopic(), open.toRecords(), gap.getAfter()),
+                track.getTime(),
+                alarms.budget());
         if (Gaps.isGap(bounds.getSince(), time)) {
             Gap start = Gaps.before(bounds.getSince(), time, caused);
-            GAPS.add(gaps, new AlarmGap(start, gap.getTopic(), gap.getBefore(), open.toRecords()), track.getTime());
+            GAPS.add(
+                    gaps,
+                    new AlarmGap(start, gap.getTopic(), gap.getBefore(), open.toRecords()),
+                    track.getTime(),
+                    alarms.budget());
         }
         alarms.put(new AlarmTrack(
                 track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), gaps, track.getReplayed()));
@@ -195,7 +209,8 @@ public final class LateAlarms {
 
     /** Returns a working copy of the alarms at the start of a gap, whose events go to {@code caused}. */
     private OpenAlarms openBefore(AlarmGap gap, AlarmRule rule, long time, Place place, List<TrackerEvent> caused) {
-        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, caused);
+        // These alarms count for the stored state only when their gap is added.
+        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, caused, new StateBudget(null));
         return new OpenAlarms(rule.name(), gap.getBefore(), occasion);
     }
 

@@ -89,7 +89,8 @@ public final class LiveAlarms {
             return;
         }
         List<OpenAlarm> after = open.toRecords();
-        List<AlarmGap> gaps = LateAlarms.gapsAfter(track, topics, after, events.subList(firstEvent, events.size()));
+        List<AlarmGap> gaps =
+                LateAlarms.gapsAfter(track, topics, after, events.subList(firstEvent, events.size()), alarms.budget());
         long time = Math.max(track.getTime(), topics.time());
         alarms.put(new AlarmTrack(track.getRule(), time, after, topics.after(), gaps, track.getReplayed()));
     }

@@ -13,6 +13,8 @@ import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.message.CopiedPayload;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
@@ -60,7 +62,13 @@ final class OpenAlarms {
      * @param place where the entity is at that time
      * @param events receives the events
      */
-    record Occasion(Whereabouts where, long time, Place place, boolean isReplayed, List<TrackerEvent> events) {}
+    record Occasion(
+            Whereabouts where,
+            long time,
+            Place place,
+            boolean isReplayed,
+            List<TrackerEvent> events,
+            StateBudget budget) {}
 
     private final String rule;
     private final Occasion occasion;
@@ -162,7 +170,9 @@ final class OpenAlarms {
             AlarmRule definition, OpenAlarm open, long time, @Nullable CopiedPayload payload, long appendedAt) {
         long millis = Math.max(0, time - open.getSince());
         if (millis >= definition.forMillis()) {
-            raise(open, occasion.time, payload);
+            if (store(open)) {
+                raise(open, occasion.time, payload);
+            }
         } else if (open.getPending() == null || millis > open.getPending().getMillis()) {
             // A duplicate adds no time, so it leaves the timer running.
             ByteBuffer stored = occasion.isReplayed || payload == null ? null : payload.toStore();
@@ -311,7 +321,7 @@ final class OpenAlarms {
      * @param payload the payload that the event gets; null if there is none
      */
     private void close(OpenAlarm open, @Nullable String reason, @Nullable CopiedPayload payload) {
-        byGeofence.remove(open.getGeofence());
+        occasion.budget.release(StateBudget.bytesOfAlarm(rule, byGeofence.remove(open.getGeofence())));
         changed = true;
         if (open.getPending() == null) {
             TrackerEvent event = emit(EventTopics.CLEARED, open, occasion.time);
@@ -334,9 +344,19 @@ final class OpenAlarms {
                 pending,
                 holders,
                 pending == null ? open.getHeldSince() : since);
-        byGeofence.put(open.getGeofence(), copy);
+        return store(copy) ? copy : open;
+    }
+
+    /** Adds or replaces an alarm. Returns false if nothing has changed, because the state has no room for it. */
+    private boolean store(OpenAlarm open) {
+        OpenAlarm before = byGeofence.get(open.getGeofence());
+        long bytes = StateBudget.bytesOfAlarm(rule, open) - StateBudget.bytesOfAlarm(rule, before);
+        if (!occasion.budget.grow(Part.ALARMS, bytes)) {
+            return false;
+        }
+        byGeofence.put(open.getGeofence(), open);
         changed = true;
-        return copy;
+        return true;
     }
 
     private TrackerEvent emit(String name, OpenAlarm open, long time) {

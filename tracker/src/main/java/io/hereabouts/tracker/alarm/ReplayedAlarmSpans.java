@@ -74,7 +74,8 @@ public final class ReplayedAlarmSpans {
             SPANS.add(
                     spans,
                     index,
-                    new ReplayedAlarms(time, time, open.toRecords(), isTested ? topics.after() : before.getTopics()));
+                    new ReplayedAlarms(time, time, open.toRecords(), isTested ? topics.after() : before.getTopics()),
+                    alarms.budget());
             alarms.put(new AlarmTrack(
                     track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
         }

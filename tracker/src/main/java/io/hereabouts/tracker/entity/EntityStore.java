@@ -1,14 +1,13 @@
 package io.hereabouts.tracker.entity;
 
-import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.TrackedEntityBytes;
 import io.hereabouts.schemas.record.UndecodableException;
-import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.entity.EntityQuota.Usage;
 import io.hereabouts.tracker.message.ForgetRequest;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -31,13 +29,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class EntityStore implements AutoCloseable {
 
-    /**
-     * The maximum size of the encoded state of one entity. Kafka's default limit for a record is 1 MiB, and a larger
-     * record would stop the task.
-     */
-    public static final int MAX_RECORD_BYTES = 900_000;
-
     private static final Logger LOG = LoggerFactory.getLogger(EntityStore.class);
+
+    /** Kafka's default limit for a record is 1 MiB, and a larger record would stop all tasks at every start. */
+    private static final int MAX_RECORD_BYTES = 1_040_000;
+
     private static final int PAGE_ENTITIES = 500;
     private static final int PAGE_BYTES = 4 << 20;
 
@@ -140,27 +136,17 @@ public final class EntityStore implements AutoCloseable {
         return quota.admits(entity, owner, isReplayed);
     }
 
-    /**
-     * Stores the state of an entity.
-     *
-     * @return false if the state was not stored, because it exceeds {@link #MAX_RECORD_BYTES}
-     */
-    public boolean put(String entity, TrackedEntity state, boolean isNew) {
+    /** Stores the state of an entity, which its {@link StateBudget} has kept small enough. */
+    public void put(String entity, TrackedEntity state, boolean isNew) {
         byte[] bytes = Framing.encode(state);
-        // The record for the Kafka topic "state" is larger than the stored record, because it repeats the name of the
-        // collection for each visit, and the name of the rule for each alarm. That record must fit too.
-        long repeated = EntityAlarms.repeatedBytes(state.getAlarmTracks());
-        for (CollectionTrack track : EntityTrack.shownTracks(state)) {
-            repeated += (long) track.getVisits().size() * (Utils.utf8Length(track.getCollection()) + 2);
-        }
-        if (bytes.length + repeated > MAX_RECORD_BYTES) {
-            return false;
+        if (bytes.length > MAX_RECORD_BYTES) {
+            LOG.error("The state of {} has {} bytes, and is not stored; please report this bug", entity, bytes.length);
+            return;
         }
         cache.put(entity, state, bytes);
         if (isNew) {
             count(state.getOwner(), Usage.of(entity));
         }
-        return true;
     }
 
     /** Writes the cached changes to the state store, and thereby to its changelog. */

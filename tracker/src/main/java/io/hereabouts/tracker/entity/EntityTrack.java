@@ -24,6 +24,7 @@ import io.hereabouts.tracker.geofence.Trip;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.SilenceTimers;
@@ -51,6 +52,7 @@ public final class EntityTrack {
 
     private final String owner;
     private final List<TrackerEvent> events = new ArrayList<>();
+    private final StateBudget budget;
     private final Whereabouts where;
     private final SilenceTimers silence;
     private final EntityValues values;
@@ -73,12 +75,13 @@ public final class EntityTrack {
     public EntityTrack(String entity, String owner, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
         this.owner = owner;
         this.lastHeard = stored == null ? NOT_HEARD : stored.getLastHeard();
+        this.budget = new StateBudget(stored);
         this.where = whereabouts(entity, stored, resolved, now);
         this.silence =
                 new SilenceTimers(entity, stored, resolved.geofences().document(), resolved.members(), now, events);
         this.values = new EntityValues(stored, silence.hasOwnLiveMessages());
         this.alarms = new EntityAlarms(
-                stored == null ? List.of() : stored.getAlarmTracks(), resolved.alarms(), where, now, events);
+                stored == null ? List.of() : stored.getAlarmTracks(), resolved.alarms(), where, now, events, budget);
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
         this.live = new LiveTimeline(values, silence, alarms, late);
         this.contributions = new Contributions(
@@ -86,19 +89,20 @@ public final class EntityTrack {
                 stored == null ? List.of() : stored.getContributions(),
                 resolved.aggregates(),
                 new AsMember(/* isReplayed= */ false),
-                new AsMember(/* isReplayed= */ true));
+                new AsMember(/* isReplayed= */ true),
+                budget);
     }
 
     private Whereabouts whereabouts(String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
         CollectionRules rules = resolved.geofences();
-        GeofenceVisits visits = GeofenceVisits.live(entity, owner, now, events);
+        GeofenceVisits visits = GeofenceVisits.live(entity, owner, now, events, budget);
         Trip trip = stored == null
                 ? new Trip(rules, visits, null, null, List.of())
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
         LateFixes gaps = new LateFixes(rules, visits, trip, stored == null ? List.of() : stored.getTripGaps());
         ReplayedTrips replayed = new ReplayedTrips(
                 rules,
-                GeofenceVisits.replayed(entity, owner, events),
+                GeofenceVisits.replayed(entity, owner, events, budget),
                 stored == null ? List.of() : stored.getReplayedTrips());
         return new Whereabouts(entity, rules, resolved.world(), trip, gaps, replayed);
     }
@@ -119,7 +123,8 @@ public final class EntityTrack {
      * Applies a publication about the entity, after the timers that were due before it.
      *
      * @return whether the publication was current, late or replayed, or too large for some alarms
-     * @throws TooComplexException if testing the location against a geofence collection takes too much work
+     * @throws TooComplexException if testing the location against a geofence collection takes too much work, or if
+     *     the new visits exceed the {@link StateBudget}
      */
     public Outcome apply(Report report, Uptime uptime) {
         changed = true;
@@ -148,21 +153,16 @@ public final class EntityTrack {
         return message.hasSkippedTests() || live.hasSkippedTests() ? Outcome.DEAD_LETTER : outcome;
     }
 
-    /** Applies the late messages and settles their gaps, without waiting for the end of the upload. */
-    public void endUploadEarly() {
-        late.endUploadEarly();
-    }
-
     /**
      * Clears all alarms, and ends the live visits at the last fix, because the entity no longer exists. The caller must
      * publish the events, and delete the state.
      */
     public void remove() {
-        endUploadEarly();
+        late.endUploadEarly();
         alarms.removeTopics(topic -> true);
         StateFix last = where.live().fix();
         if (last != null) {
-            GeofenceVisits visits = GeofenceVisits.live(where.entity(), owner, last.getTime(), events);
+            GeofenceVisits visits = GeofenceVisits.live(where.entity(), owner, last.getTime(), events, budget);
             for (CollectionTrack track : where.live().tracks()) {
                 var unused = visits.exitRemoved(track, geofence -> true, last);
             }
@@ -277,6 +277,11 @@ public final class EntityTrack {
                 && values.live().onTopics(TrackerTopics::isAggregate).payloads().isEmpty();
     }
 
+    /** Returns whether a visit, a place or an alarm was left out, because the state would have become too large. */
+    public boolean hasExceededBudget() {
+        return budget.isExceeded();
+    }
+
     public boolean hasChanged() {
         return changed
                 || where.live().hasChanged()
@@ -316,14 +321,6 @@ public final class EntityTrack {
                 contributions.toStored(),
                 values.replayed().payloads(),
                 late.toRecords());
-    }
-
-    /** Returns the tracks whose visits {@link #toLatestState} can list for a record. */
-    static List<CollectionTrack> shownTracks(TrackedEntity stored) {
-        List<ReplayedTrip> trips = stored.getReplayedTrips();
-        return stored.getFix() != null || trips.isEmpty()
-                ? stored.getTracks()
-                : trips.get(trips.size() - 1).getTracks();
     }
 
     /**

@@ -43,7 +43,7 @@ final class LateTimeline {
         this.events = alarms.events();
         this.fixes = where.late();
         this.alarms = new LateAlarms(alarms);
-        this.buffer = new LateBuffer(where.entity(), stored);
+        this.buffer = new LateBuffer(where.entity(), stored, alarms.budget());
     }
 
     /** Keeps the gaps in which a live message lies. Call it after the fix is applied, and before the alarms are. */

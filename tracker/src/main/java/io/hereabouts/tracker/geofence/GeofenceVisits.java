@@ -15,6 +15,7 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
@@ -56,13 +57,21 @@ public final class GeofenceVisits {
     private final boolean isReplayed;
     private final long now;
     private final List<TrackerEvent> events;
+    private final StateBudget stateBudget;
 
-    private GeofenceVisits(String entity, String owner, boolean isReplayed, long now, List<TrackerEvent> events) {
+    private GeofenceVisits(
+            String entity,
+            String owner,
+            boolean isReplayed,
+            long now,
+            List<TrackerEvent> events,
+            StateBudget stateBudget) {
         this.entity = entity;
         this.owner = owner;
         this.isReplayed = isReplayed;
         this.now = now;
         this.events = events;
+        this.stateBudget = stateBudget;
     }
 
     /**
@@ -71,25 +80,32 @@ public final class GeofenceVisits {
      * @param now the time of the events that changes of geofences cause
      * @param events receives the events
      */
-    public static GeofenceVisits live(String entity, String owner, long now, List<TrackerEvent> events) {
-        return new GeofenceVisits(entity, owner, /* isReplayed= */ false, now, events);
+    public static GeofenceVisits live(
+            String entity, String owner, long now, List<TrackerEvent> events, StateBudget stateBudget) {
+        return new GeofenceVisits(entity, owner, /* isReplayed= */ false, now, events, stateBudget);
     }
 
     /**
      * Returns the rules for the replayed fixes of an entity. These fixes start no timer, and all of their events have
      * the time of a fix and are marked as replayed.
      */
-    public static GeofenceVisits replayed(String entity, String owner, List<TrackerEvent> events) {
-        return new GeofenceVisits(entity, owner, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events);
+    public static GeofenceVisits replayed(
+            String entity, String owner, List<TrackerEvent> events, StateBudget stateBudget) {
+        return new GeofenceVisits(
+                entity, owner, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events, stateBudget);
     }
 
-    /** Returns the same rules with an empty list of events. */
+    /** Returns the same rules with an empty list of events, for a trial that counts for no stored state. */
     GeofenceVisits withOwnEvents() {
-        return new GeofenceVisits(entity, owner, isReplayed, now, new ArrayList<>());
+        return new GeofenceVisits(entity, owner, isReplayed, now, new ArrayList<>(), new StateBudget(null));
     }
 
     Fix fixAt(StateFix stored, long appendedAt) {
         return Report.fixOf(entity, stored, !isReplayed, appendedAt);
+    }
+
+    StateBudget stateBudget() {
+        return stateBudget;
     }
 
     String owner() {

@@ -65,7 +65,7 @@ public final class LateFixes {
             Gap bounds = Gaps.before(start.time, end.getTime(), withoutInside(caused));
             String topic = Objects.requireNonNull(live.fixTopic());
             TripGap gap = new TripGap(bounds, fixed(start.tracks), end, topic, hashesOf(fixed(live.tracks())));
-            GAPS.append(gaps, gap, any -> true);
+            GAPS.append(gaps, gap, any -> true, visits.stateBudget());
         }
     }
 
@@ -88,15 +88,19 @@ public final class LateFixes {
         if (gap == null || step == null) {
             return;
         }
-        gaps.remove(gap);
+        GAPS.remove(gaps, gap, visits.stateBudget());
         Gap bounds = gap.getBounds();
         step.events.forEach(event -> live.correct(event, bounds.getUntil()));
         Gap rest = Gaps.fill(bounds, time, fix.appendedAt(), step.events, visits.events());
         long now = Objects.requireNonNull(live.fix()).getTime();
-        GAPS.add(gaps, with(gap, rest, step.tracks), now);
+        GAPS.add(gaps, with(gap, rest, step.tracks), now, visits.stateBudget());
         if (Gaps.isGap(bounds.getSince(), time)) {
             Gap start = Gaps.before(bounds.getSince(), time, withoutInside(step.events));
-            GAPS.add(gaps, new TripGap(start, gap.getTracks(), late, topic, hashesOf(step.tracks)), now);
+            GAPS.add(
+                    gaps,
+                    new TripGap(start, gap.getTracks(), late, topic, hashesOf(step.tracks)),
+                    now,
+                    visits.stateBudget());
         }
     }
 

@@ -52,7 +52,11 @@ public final class ReplayedTrips {
             // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
             trips.set(index, recorded(before));
         }
-        SPANS.add(trips, index, new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false));
+        SPANS.add(
+                trips,
+                index,
+                new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false),
+                visits.stateBudget());
         changed = true;
         return true;
     }

@@ -8,6 +8,8 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.message.StateBudget;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
@@ -96,7 +98,8 @@ public final class Trip {
      * has not left its geofences.
      *
      * @return false if the fix is late, so that the trip's last fix has not changed
-     * @throws TooComplexException if testing the location against a geofence collection takes too much work
+     * @throws TooComplexException if testing the location against a geofence collection takes too much work, or if
+     *     the new visits exceed the {@link StateBudget}
      */
     public boolean apply(Fix reported, String topic) {
         StateFix latest = GeofenceVisits.stateAfter(fix, reported);
@@ -130,7 +133,7 @@ public final class Trip {
     private void test(CollectionRule rule, Fix reported, String topic, StateFix latest, boolean isLate) {
         MovingVisits moving = movingVisits(rule.name());
         if (moving != null && !isLate && moving.takesPart(reported, topic, reported.appendedAt(), latest)) {
-            put(moving.afterFix(trackOf(rule.name()), reported, topic, reported.appendedAt(), latest));
+            grow(moving.afterFix(trackOf(rule.name()), reported, topic, reported.appendedAt(), latest));
         }
         GeofenceCollection collection = rules.collections().get(rule.name());
         if (collection == null) {
@@ -138,7 +141,7 @@ public final class Trip {
         }
         CollectionTrack track = trackOf(rule.name());
         if (collection.rule().topic().matches(topic)) {
-            put(visits.afterFix(collection, track, reported, topic, reported.appendedAt(), latest));
+            grow(visits.afterFix(collection, track, reported, topic, reported.appendedAt(), latest));
         } else if (track != null && !isLate) {
             put(visits.afterFixOnOtherTopic(collection, track, latest));
         }
@@ -214,7 +217,7 @@ public final class Trip {
 
     /**
      * Tests the last fix against the current geofences, and emits the enter and exit events that their changes cause. A
-     * collection for which that takes too much work keeps its visits.
+     * collection for which that takes too much work or memory keeps its visits.
      */
     public void reconcile() {
         if (fix == null) {
@@ -223,11 +226,15 @@ public final class Trip {
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
             GeofenceCollection collection = rules.collections().get(rule.name());
+            int firstOfCollection = visits.events().size();
             try {
                 if (collection != null) {
                     reconcile(collection, fix);
                 }
             } catch (TooComplexException e) {
+                visits.events()
+                        .subList(firstOfCollection, visits.events().size())
+                        .clear();
                 LOG.debug("Cannot test a last fix against collection {}: {}", rule.name(), e.getMessage());
             }
         }
@@ -245,7 +252,7 @@ public final class Trip {
             CollectionTrack after = visits.afterChange(collection, track, last);
             // A new track without visits is not stored, so that a new collection does not rewrite every entity.
             if (stored != null || !after.getVisits().isEmpty()) {
-                put(after);
+                grow(after);
             }
         }
     }
@@ -325,6 +332,31 @@ public final class Trip {
             }
         }
         return null;
+    }
+
+    /** Stores a track that can have new visits. Throws {@link TooComplexException} if they do not fit. */
+    private void grow(CollectionTrack track) {
+        CollectionTrack before = trackOf(track.getCollection());
+        if (before == null || !hasSameTexts(before, track)) {
+            long bytes = StateBudget.bytesOfTrack(track) - StateBudget.bytesOfTrack(before);
+            if (!visits.stateBudget().grow(Part.PLACES, bytes)) {
+                throw new TooComplexException(StateBudget.EXCEEDED);
+            }
+        }
+        put(track);
+    }
+
+    /** Returns whether two tracks differ at most in their numbers, as they do after most fixes. */
+    private static boolean hasSameTexts(CollectionTrack first, CollectionTrack second) {
+        int size = first.getVisits().size();
+        boolean isSame = size == second.getVisits().size() && first.getTopic().equals(second.getTopic());
+        for (int index = 0; isSame && index < size; index++) {
+            CollectionVisit visit = first.getVisits().get(index);
+            CollectionVisit other = second.getVisits().get(index);
+            isSame = visit.getGeofence().equals(other.getGeofence())
+                    && visit.getProperties().equals(other.getProperties());
+        }
+        return isSame;
     }
 
     private void put(CollectionTrack track) {

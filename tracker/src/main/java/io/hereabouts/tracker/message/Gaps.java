@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.schemas.avro.Gap;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.avro.specific.SpecificRecordBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <G> a gap with its state
  */
-public record Gaps<G>(Function<G, Gap> bounds) {
+public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
 
     /** The start of the gap before the first message. */
     public static final long NO_MESSAGE = 0;
@@ -183,13 +185,17 @@ public record Gaps<G>(Function<G, Gap> bounds) {
      *
      * @param isCandidate tests whether a gap belongs to the same sequence of messages
      */
-    public void append(List<G> gaps, G added, Predicate<G> isCandidate) {
+    public void append(List<G> gaps, G added, Predicate<G> isCandidate, StateBudget budget) {
         G previous = lengthOf(added) <= MAX_NORMAL_MILLIS ? similarBefore(gaps, added, isCandidate) : null;
         G first = previous == null ? null : similarBefore(gaps, previous, isCandidate);
         long now = bounds.apply(added).getUntil();
-        gaps.removeIf(gap ->
-                isSettled(gap) && (gap.equals(first) || now - bounds.apply(gap).getUntil() > MAX_AGE));
-        add(gaps, added, now);
+        for (int index = gaps.size() - 1; index >= 0; index--) {
+            G gap = gaps.get(index);
+            if (isSettled(gap) && (gap.equals(first) || now - bounds.apply(gap).getUntil() > MAX_AGE)) {
+                remove(gaps, gap, budget);
+            }
+        }
+        add(gaps, added, now, budget);
     }
 
     private @Nullable G similarBefore(List<G> gaps, G later, Predicate<G> isCandidate) {
@@ -198,19 +204,26 @@ public record Gaps<G>(Function<G, Gap> bounds) {
     }
 
     /**
-     * Adds a gap to a modifiable list. If the list is full, a short or old gap that is settled is evicted.
+     * Adds a gap to a modifiable list, if the budget allows it. If the list is full, a short or old gap that is settled
+     * is evicted.
      *
      * @param now the time of the entity's newest message
      */
-    public void add(List<G> gaps, G added, long now) {
+    public void add(List<G> gaps, G added, long now, StateBudget budget) {
         if (gaps.size() >= MAX_GAPS) {
             gaps.stream()
                     .filter(this::isSettled)
                     .min(Comparator.comparingDouble(gap -> weightOf(gap, now)))
-                    .ifPresent(gaps::remove);
+                    .ifPresent(gap -> remove(gaps, gap, budget));
         }
-        if (gaps.size() < MAX_GAPS) {
+        if (gaps.size() < MAX_GAPS && budget.grow(Part.PAST, StateBudget.bytesOf(added))) {
             gaps.add(added);
+        }
+    }
+
+    public void remove(List<G> gaps, G removed, StateBudget budget) {
+        if (gaps.remove(removed)) {
+            budget.release(StateBudget.bytesOf(removed));
         }
     }
 

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,6 +17,8 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The late messages of one entity, while its device uploads its buffer. Devices send a buffer oldest first, newest
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class LateBuffer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LateBuffer.class);
 
     /** The size from which the messages are applied at once. It is enough for 2,000 to 5,000 of them. */
     private static final int MAX_BYTES = 384 << 10;
@@ -38,14 +43,20 @@ public final class LateBuffer {
 
     private final String entity;
     private final List<LateMessage> messages;
+    private final StateBudget budget;
 
-    public LateBuffer(String entity, List<LateMessage> stored) {
+    /** The message for which the budget has no room, so that it cannot wait for another working copy. */
+    private @Nullable LateMessage excess;
+
+    public LateBuffer(String entity, List<LateMessage> stored, StateBudget budget) {
+        this.budget = budget;
         this.entity = entity;
         this.messages = new ArrayList<>(stored);
     }
 
     /**
-     * Adds a message, without the parts that no rule will read.
+     * Adds a message, without the parts that no rule will read. If the buffer {@linkplain #isFull is full} then, the
+     * caller must {@link #drain} it.
      *
      * @param fix the location of the message, if the collections must test it
      * @param keepsPayload whether the events at geofences can have fields of the payload
@@ -58,7 +69,7 @@ public final class LateBuffer {
                     .getUserProperties()
                     .forEach(each -> properties.putIfAbsent(each.getName(), each.getValue()));
         }
-        messages.add(new LateMessage(
+        LateMessage message = new LateMessage(
                 report.topic(),
                 report.reading().time(),
                 report.reading().hasDeviceTime(),
@@ -66,7 +77,9 @@ public final class LateBuffer {
                 fix,
                 isForAlarms,
                 properties,
-                isForAlarms || keepsPayload ? payload : EMPTY));
+                isForAlarms || keepsPayload ? payload : EMPTY);
+        messages.add(message);
+        excess = budget.grow(Part.PAST, StateBudget.bytesOf(message)) ? null : message;
     }
 
     public boolean isEmpty() {
@@ -84,7 +97,7 @@ public final class LateBuffer {
                 bytes += property.getKey().length() + property.getValue().length();
             }
         }
-        return bytes > MAX_BYTES;
+        return bytes > MAX_BYTES || excess != null;
     }
 
     /** Returns when the upload counts as ended; {@link Uptime#NEVER} if no message waits. */
@@ -107,6 +120,10 @@ public final class LateBuffer {
             continues = apply.test(reportOf(messages.get(drained)));
         }
         messages.subList(0, drained).clear();
+        if (excess != null && messages.remove(excess)) {
+            LOG.warn("A late message of {} causes no events: {}", entity, StateBudget.EXCEEDED);
+        }
+        excess = null;
     }
 
     private Report reportOf(LateMessage message) {

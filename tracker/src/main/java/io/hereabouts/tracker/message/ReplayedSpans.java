@@ -1,11 +1,13 @@
 package io.hereabouts.tracker.message;
 
+import io.hereabouts.tracker.message.StateBudget.Part;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import org.apache.avro.specific.SpecificRecordBase;
 
 /**
  * The rules for a short, ascending list of the spans of event time that have been replayed. Each span holds the state
@@ -16,7 +18,8 @@ import java.util.stream.IntStream;
  * @param until returns the time of a span's last message
  * @param withSince returns a copy of a span that begins at another time
  */
-public record ReplayedSpans<S>(ToLongFunction<S> since, ToLongFunction<S> until, BiFunction<S, Long, S> withSince) {
+public record ReplayedSpans<S extends SpecificRecordBase>(
+        ToLongFunction<S> since, ToLongFunction<S> until, BiFunction<S, Long, S> withSince) {
 
     /** The shortest gap between two messages that separates two spans, so that a later replay can fill the gap. */
     private static final long MIN_GAP_MILLIS = Duration.ofHours(1).toMillis();
@@ -33,13 +36,16 @@ public record ReplayedSpans<S>(ToLongFunction<S> since, ToLongFunction<S> until,
     }
 
     /**
-     * Adds the span of a single message to the list, or extends the span before it.
+     * Adds the span of a single message to the list, or extends the span before it. A new span copies the state of
+     * that span, and so needs room in the budget.
      *
      * @param before the result of {@link #indexAt} for the message, which must not lie within that span
      */
-    public void add(List<S> spans, int before, S added) {
+    public void add(List<S> spans, int before, S added, StateBudget budget) {
         spans.add(before + 1, added);
-        if (before >= 0 && gapBefore(spans, before + 1) < MIN_GAP_MILLIS) {
+        if (before >= 0
+                && (gapBefore(spans, before + 1) < MIN_GAP_MILLIS
+                        || !budget.grow(Part.PAST, StateBudget.bytesOf(added)))) {
             closeGapBefore(spans, before + 1);
         } else if (spans.size() > MAX_SPANS) {
             // The gap after the added span stays open for the next messages of the running replay.

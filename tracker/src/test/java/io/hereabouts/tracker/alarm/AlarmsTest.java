@@ -515,7 +515,9 @@ class AlarmsTest {
                 .mapToObj(i -> site("school/" + i, "POINT (13.4 52.5)", Map.of("limit", "30")))
                 .toList()));
         after(50);
-        assertThat(send(speed(40).setTopic("fleet/" + "x".repeat(1_000)))).isEmpty();
+        assertThat(send(speed(40).setTopic("fleet/" + "x".repeat(1_000))))
+                .as("as many of the 999 alarms as fit")
+                .hasSizeBetween(650, 750);
         assertThat(tracker.deadLetterReasons()).containsExactly("too_complex");
         assertThat(after(50)).as("the message is still a sign of life").isEmpty();
     }

@@ -38,7 +38,7 @@ class EntityStoreTest {
     }
 
     private void put(String entity, long time) {
-        assertThat(store.put(entity, heardAt(time), store.get(entity) == null)).isTrue();
+        store.put(entity, heardAt(time), store.get(entity) == null);
     }
 
     @Test

@@ -246,7 +246,7 @@ class LateFixesTest {
     }
 
     @Test
-    void shouldApplyTheWaitingFixesBeforeItGivesUpTheGaps() throws Exception {
+    void shouldApplyTheWaitingFixesAlthoughANewGapHasNoRoom() throws Exception {
         tracker.useRules(RULES.formatted("properties: [tier]"));
         Map<String, String> large = Map.of("tier", "x".repeat(16_000));
         tracker.change(ChangeSet.upsert(IntStream.range(0, 30)
@@ -256,7 +256,7 @@ class LateFixesTest {
         fix(20, 1);
         fix(5, A);
 
-        // The gap before this fix copies the 30 visits, which makes the state too large.
+        // The gap before this fix would copy the 30 visits, and make the state too large.
         tracker.publish("ship", dated(tracker.fix(1, 52.5), at(20) + 6_000));
 
         assertThat(events())
