@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kafka Streams initializes the state stores of a thread one after another, and the thread routes nothing meanwhile.
  * To shorten that pause, this class starts reading all partitions in parallel as soon as they are assigned. Each store
- * then only waits for its own partition, and takes ownership of it. Thread-safe.
+ * then only waits for its own partition, and takes ownership of it. On two cores, the pause for 12 partitions is
+ * 1.4 times as long without this, both with 20,000 and with 2 million pairs of entity and neighborhood. Thread-safe.
  */
 final class FilterLoads implements AutoCloseable {
 

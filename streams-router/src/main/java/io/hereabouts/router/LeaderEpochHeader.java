@@ -6,7 +6,8 @@ import org.apache.kafka.common.header.Headers;
 
 /**
  * Passes the leader epoch of a publication from the consumer to the {@link RouteProcessor}, because Kafka Streams does
- * not show it to processors. The header exists only in memory.
+ * not show it to processors. Kafka uses offsets again after a log truncation, so without the epoch, edges would discard
+ * new publications as duplicates. The header exists only in memory.
  */
 final class LeaderEpochHeader {
 

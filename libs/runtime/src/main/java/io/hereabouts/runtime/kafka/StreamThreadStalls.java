@@ -10,7 +10,8 @@ import org.apache.kafka.common.MetricName;
 
 /**
  * Finds the threads of a Kafka Streams application that have stopped polling. Kafka Streams stays in the state RUNNING
- * while a thread is blocked, for example by a disk or by a commit that Kafka does not answer. Thread-safe.
+ * while a thread is blocked, for example by a disk or by a commit that Kafka does not answer. The readiness
+ * check must fail then. Thread-safe.
  */
 public final class StreamThreadStalls {
 
