@@ -16,7 +16,7 @@ import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
  * Supplies the Kafka clients for Kafka Streams, with a main consumer that fetches in batches under load, and waits in
- * long polls while the tracker is idle.
+ * long polls while the tracker is idle. Its producer flushes the caches of entities before each commit.
  *
  * <p>The settings of a consumer cannot do both. Kafka collects a batch for {@code fetch.max.wait.ms}, but then also
  * answers an idle consumer at that short interval. Likewise, {@code poll.ms} must be short for commits to be punctual,
@@ -60,7 +60,32 @@ final class PacedClientSupplier implements KafkaClientSupplier {
 
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
-        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        return new FlushingProducer(config);
+    }
+
+    /**
+     * A producer that writes the cached entities of its stream thread before each commit. Kafka Streams has no public
+     * callback for that moment, but it sends the changelog and the offsets through this producer. No transaction can
+     * thus commit offsets without the changes that their records have caused.
+     */
+    private final class FlushingProducer extends KafkaProducer<byte[], byte[]> {
+
+        FlushingProducer(Map<String, Object> config) {
+            super(config, new ByteArraySerializer(), new ByteArraySerializer());
+        }
+
+        /** Kafka Streams begins a commit with this call, so the changelog shares a request with the other records. */
+        @Override
+        public void flush() {
+            commitsOfThread.get().prepare();
+            super.flush();
+        }
+
+        @Override
+        public void commitTransaction() {
+            commitsOfThread.get().prepare();
+            super.commitTransaction();
+        }
     }
 
     private final class PacedConsumer extends KafkaConsumer<byte[], byte[]> {

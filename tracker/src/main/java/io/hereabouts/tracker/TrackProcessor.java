@@ -86,11 +86,6 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         sweep = new Sweep(tracks, forgetting, members, rules);
 
         commits.add(context, tracks.store()::flush);
-        context.<CommitHook>getStateStore(CommitHook.NAME).beforeEachCommit(() -> {
-            // Kafka Streams can also commit a suspended task, which close() has already removed from the commits.
-            tracks.store().flush();
-            commits.prepare();
-        });
         punctuations = List.of(
                 context.schedule(PUNCTUATION_INTERVAL, PunctuationType.WALL_CLOCK_TIME, now -> punctuate()),
                 context.schedule(Tracks.WRITE_CHECK_INTERVAL, PunctuationType.WALL_CLOCK_TIME, tracks::writeOverdue));

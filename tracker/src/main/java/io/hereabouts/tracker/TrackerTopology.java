@@ -69,7 +69,6 @@ final class TrackerTopology {
                 .addSource((AutoOffsetReset) null, PUBLICATIONS, APPEND_TIME, in, in, topics.publications())
                 .addProcessor(TRACK, processor, PUBLICATIONS)
                 .addStateStore(store, TRACK)
-                .addStateStore(CommitHook.builder(), TRACK)
                 .addSink(EVENTS, topics.events(), out, out, EVENT_PARTITIONS, TRACK)
                 .addSink(STATE, topics.state(), out, out, TRACK)
                 .addSink(CONTRIBUTIONS, topics.contributions(), out, out, BY_PLACE, TRACK)

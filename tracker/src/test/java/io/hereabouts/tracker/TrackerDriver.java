@@ -86,6 +86,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     public boolean canReadPositions = true;
 
     private final Path directory;
+    private final ThreadLocal<Commits> commits = ThreadLocal.withInitial(Commits::new);
     private final Map<String, EntityState> states = new HashMap<>();
     private final List<ConsumerRecord<byte[], byte[]>> publications = new ArrayList<>();
     private int positionsRead;
@@ -124,14 +125,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
                         Stores.inMemoryKeyValueStore(TrackerTopology.STORE),
                         () -> restoring(
                                 stored,
-                                new TrackProcessor(
-                                        config,
-                                        1,
-                                        resolver::rules,
-                                        this,
-                                        quota,
-                                        counters,
-                                        ThreadLocal.withInitial(Commits::new)))),
+                                new TrackProcessor(config, 1, resolver::rules, this, quota, counters, commits))),
                 settings,
                 Instant.ofEpochMilli(now));
     }
@@ -264,6 +258,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
         now += time.toMillis();
         readPositions();
         driver.advanceWallClockTime(time);
+        commits.get().prepare();
     }
 
     /** Sets Kafka's clock back. The timers learn of it only when time passes with heartbeats. */
@@ -351,6 +346,8 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     private void process(ConsumerRecord<byte[], byte[]> record) {
         driver.createInputTopic(TOPICS.publications(), new ByteArraySerializer(), new ByteArraySerializer())
                 .pipeInput(new TestRecord<>(record));
+        // The test driver has a producer of its own, which does not flush the caches.
+        commits.get().prepare();
     }
 
     private List<TestRecord<String, byte[]>> read(String topic) {

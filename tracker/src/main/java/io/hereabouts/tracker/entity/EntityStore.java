@@ -261,9 +261,11 @@ public final class EntityStore implements AutoCloseable {
         return next;
     }
 
+    /** Also flushes the cache, because Kafka Streams can commit a task after it has closed its processors. */
     @Override
     public void close() {
         usageByOwner.forEach((owner, usage) -> quota.add(owner, usage.negated()));
         quota.addTasks(-1);
+        flush();
     }
 }
