@@ -75,8 +75,12 @@ final class Agreement {
         }
     }
 
-    /** Checks all answers at the time {@code now}. The series cover the rounds between the other two times. */
-    synchronized void check(long start, long end, long now) throws Exception {
+    /**
+     * Checks all answers at the time {@code now}. The series cover the rounds between the other two times.
+     *
+     * @param stateAlarms the alarms on the state that the present rules have
+     */
+    synchronized void check(long start, long end, long now, List<Town.StateAlarm> stateAlarms) throws Exception {
         differences.clear();
         Map<String, JsonNode> state = byId(api.state(Map.of()));
         Map<String, JsonNode> ogc = byId(api.ogc());
@@ -89,6 +93,9 @@ final class Agreement {
             checkVisits(geofence, state);
         }
         checkAlarms(state, now);
+        for (Town.StateAlarm rule : stateAlarms) {
+            checkStateAlarm(rule, state);
+        }
         for (List<String> entities : List.of(Town.GARAGES, List.of("meter/1"), List.of("van/2"))) {
             checkSeries(entities, start, end);
         }
@@ -192,7 +199,7 @@ final class Agreement {
         String id = geofence.place().id();
         Map<String, JsonNode> inside = byId(api.state(Map.of("inside", id)));
         for (String entity : Town.ENTITIES) {
-            int crossings = model.crossings(geofence, model.messages(entity, false));
+            int crossings = model.events(entity, messages -> model.crossings(geofence, messages));
             List<String> events = events("geofence", id, entity);
             compare(entity + " enters " + id, Collections.frequency(events, "enter"), (crossings + 1) / 2);
             compare(entity + " exits " + id, Collections.frequency(events, "exit"), crossings / 2);
@@ -210,12 +217,12 @@ final class Agreement {
                 if (rule.isOutsideDepot() && Town.PARTIAL_BUFFERS.contains(entity)) {
                     continue;
                 }
-                List<Message> live = model.messages(entity, false);
-                int changes = TownModel.changes(rule, entity, live);
+                int changes = model.events(entity, live -> TownModel.changes(rule, entity, live));
+                int least = model.events(entity, live -> model.leastChanges(rule, entity, live));
                 boolean isShown = TownModel.changes(rule, entity, model.shown(entity)) % 2 == 1;
                 checkAlarm(rule.name(), entity, changes % 2 == 1, isShown, state);
                 int events = events("rule", rule.name(), entity).size();
-                if (events < model.leastChanges(rule, entity, live) || events > changes) {
+                if (events < least || events > changes) {
                     compare("events of " + rule.name() + " for " + entity, events, changes);
                 }
             }
@@ -224,14 +231,52 @@ final class Agreement {
         checkAlarm("empty", Town.DEPOT.id(), isEmpty, isEmpty, state);
     }
 
+    /** Checks that an alarm is raised exactly if a search with its condition lists the entity. */
+    private void checkStateAlarm(Town.StateAlarm rule, Map<String, JsonNode> state) throws Exception {
+        Map<String, JsonNode> found = byId(api.state(Map.of("filter", rule.filter())));
+        for (String entity : Town.ENTITIES) {
+            boolean isLive = !model.messages(entity, false).isEmpty();
+            int expected = found.containsKey(entity) ? placesOf(rule, entity) : 0;
+            compare(
+                    rule.name() + " of " + entity + ", raised minus cleared",
+                    open(rule.name(), entity),
+                    isLive ? expected : 0);
+            // A change of the rules does not test replayed values again.
+            if (isLive || Town.STATE_ALARMS.contains(rule)) {
+                List<String> listed = properties(state, entity).path("alarms").findValuesAsText("rule");
+                compare(
+                        rule.name() + " of " + entity + " in the state",
+                        Collections.frequency(listed, rule.name()),
+                        expected);
+            }
+        }
+    }
+
+    /** Returns for how many places a rule tests an entity. Within the hysteresis, a van is in both districts. */
+    private int placesOf(Town.StateAlarm rule, String entity) {
+        if (rule.isOutsideDepot()) {
+            boolean hasPosition =
+                    TownModel.position(entity, model.shown(entity)).isPresent();
+            return hasPosition && !model.isInside(Town.DEPOT_GEOFENCE, entity) ? 1 : 0;
+        }
+        return rule.collection().isEmpty()
+                ? 1
+                : (int) Town.GEOFENCES.stream()
+                        .filter(each -> each.collection().equals(rule.collection()) && model.isInside(each, entity))
+                        .count();
+    }
+
     private void checkAlarm(
             String rule, String entity, boolean isRaised, boolean isShown, Map<String, JsonNode> state) {
         String alarm = rule + " of " + entity;
-        List<String> events = events("rule", rule, entity);
-        int open = Collections.frequency(events, "raised") - Collections.frequency(events, "cleared");
-        compare(alarm + ", raised minus cleared", open, isRaised ? 1 : 0);
+        compare(alarm + ", raised minus cleared", open(rule, entity), isRaised ? 1 : 0);
         List<String> listed = properties(state, entity).path("alarms").findValuesAsText("rule");
         compare(alarm + " is in the state", listed.contains(rule), isShown);
+    }
+
+    private int open(String rule, String entity) {
+        List<String> events = events("rule", rule, entity);
+        return Collections.frequency(events, "raised") - Collections.frequency(events, "cleared");
     }
 
     /** Returns the names of the live events of an entity in which a field has a value. */

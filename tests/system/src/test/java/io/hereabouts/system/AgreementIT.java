@@ -51,6 +51,7 @@ class AgreementIT implements Agreement.Api {
     private final Agreement agreement = new Agreement(model, this, MAX_AGE);
     private final Set<List<String>> publicationIds = ConcurrentHashMap.newKeySet();
     private final Map<String, MqttTestClient> devices = new HashMap<>();
+    private List<Town.StateAlarm> stateAlarms = Town.STATE_ALARMS;
     private Cluster cluster;
     private EmbeddedStack stack;
     private ChildProcess victim;
@@ -61,7 +62,7 @@ class AgreementIT implements Agreement.Api {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         cluster = new Cluster(directory, 2);
-        cluster.applyRules(Town.rules(MAX_AGE));
+        cluster.applyRules(Town.rules(MAX_AGE, stateAlarms));
         stack = cluster.startStack(Town.world().entrySet().stream()
                 .map(site -> TrackerDriver.site(site.getKey(), site.getValue(), Map.of()))
                 .toList());
@@ -88,26 +89,43 @@ class AgreementIT implements Agreement.Api {
         long start = now() - (long) ROUNDS * Town.ROUND;
         for (int round = 1; round <= ROUNDS; round++) {
             long end = start + (long) round * Town.ROUND;
+            if (round == ROUNDS) {
+                forget(town.forget());
+            }
             town.round(end - Town.ROUND).stream().map(Arrival::message).forEach(this::send);
             if (round == ROUNDS / 2) {
                 victim.kill();
                 stack.startTracker(cluster.meters);
+            } else if (round == ROUNDS / 2 + 1) {
+                stateAlarms = Town.LATER_STATE_ALARMS;
+                cluster.applyRules(Town.rules(MAX_AGE, stateAlarms));
             }
 
             await("round " + round)
                     .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(() -> {
-                        agreement.check(start, end, now());
+                        agreement.check(start, end, now(), stateAlarms);
                         Town.DISTRICTS.forEach(this::checkMessageTo);
                     });
 
             // The van returns with a clean session when it sends its next message.
-            MqttTestClient van = devices.remove("van/" + (1 + round % 4));
-            if (van != null) {
-                van.disconnect();
-            }
+            disconnect("van/" + (1 + round % 4));
         }
+    }
+
+    private void disconnect(String entity) {
+        MqttTestClient device = devices.remove(entity);
+        if (device != null) {
+            device.disconnect();
+        }
+    }
+
+    private void forget(String entity) throws Exception {
+        // A connected client would keep its own location.
+        disconnect(entity);
+        api.expect(204, "DELETE", "state/" + URLEncoder.encode(entity, UTF_8), "");
+        model.forget(entity);
     }
 
     private static long now() {

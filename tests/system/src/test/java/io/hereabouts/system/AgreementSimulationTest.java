@@ -21,6 +21,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.system.Town.Arrival;
 import io.hereabouts.system.Town.Message;
@@ -55,6 +56,7 @@ class AgreementSimulationTest implements Agreement.Api {
 
     private final TownModel model = new TownModel(MAX_AGE);
     private final Agreement agreement = new Agreement(model, this, MAX_AGE);
+    private List<Town.StateAlarm> stateAlarms = Town.STATE_ALARMS;
     private TrackerDriver tracker;
     private AggregatorDriver aggregator;
     private StateWithoutKafka console;
@@ -67,7 +69,7 @@ class AgreementSimulationTest implements Agreement.Api {
         for (var site : Town.world().entrySet()) {
             tracker.addSite(site.getKey(), site.getValue());
         }
-        String rules = Town.rules(MAX_AGE);
+        String rules = Town.rules(MAX_AGE, stateAlarms);
         tracker.useRules(rules);
         aggregator = new AggregatorDriver(tracker, directory.resolve("aggregator"));
         console = new StateWithoutKafka(tracker.world);
@@ -105,6 +107,11 @@ class AgreementSimulationTest implements Agreement.Api {
         long start = now().getEpochSecond();
         for (int round = 1; round <= ROUNDS; round++) {
             long end = start + (long) round * Town.ROUND;
+            if (round % 3 == 0) {
+                String entity = town.forget();
+                tracker.publish(entity, tracker.message(TrackerTopics.FORGET, ""));
+                model.forget(entity);
+            }
             for (Arrival arrival : town.round(end - Town.ROUND)) {
                 passUntil(arrival.time());
                 tracker.publish(arrival.message().entity(), publication(arrival.message()));
@@ -115,11 +122,15 @@ class AgreementSimulationTest implements Agreement.Api {
                     tracker.failOver();
                 }
             }
+            if (round == ROUNDS / 2) {
+                stateAlarms = Town.LATER_STATE_ALARMS;
+                tracker.useRules(Town.rules(MAX_AGE, stateAlarms));
+            }
             passUntil(end - 2);
             console.update(tracker.states());
             recorder.catchUp(tracker.publications());
             try {
-                agreement.check(start, now().getEpochSecond(), now().getEpochSecond());
+                agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
             } catch (AssertionError e) {
                 throw new AssertionError("Seed " + seed + ", round " + round + ": " + e.getMessage(), e);
             }

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A small town whose garages, meter and vans send the messages that a seed chooses. Everything lies on one parallel, so
@@ -65,7 +66,7 @@ final class Town {
     record Aggregate(String name, List<Place> places, boolean isOnCollection, String prefix, String field) {}
 
     /** A geofence of a collection, and the same place with the 20 m of its hysteresis. */
-    record Geofence(Place place, Place withHysteresis) {
+    record Geofence(String collection, Place place, Place withHysteresis) {
 
         boolean contains(Optional<Double> position, boolean wasInside) {
             return (wasInside ? withHysteresis : place).contains(position);
@@ -74,6 +75,26 @@ final class Town {
 
     /** An alarm that is raised when a field has exceeded the {@link #THRESHOLD} for some seconds. */
     record Alarm(String name, String field, boolean isOutsideDepot, double seconds) {}
+
+    /**
+     * An alarm with {@code test: state}.
+     *
+     * @param level the last level of the topic names that it reads, or {@code +} for all
+     * @param collection the collection inside whose geofences it is tested; empty if there is none
+     */
+    record StateAlarm(String name, String level, String raise, String collection, boolean isOutsideDepot) {
+
+        /** Returns the filter for {@code /api/state} that asks the same question, apart from the place. */
+        String filter() {
+            return level.equals("+") ? raise : "topic.endsWith('/%s') && (%s)".formatted(level, raise);
+        }
+
+        private String toYaml() {
+            String place =
+                    isOutsideDepot ? ", outside: depots" : collection.isEmpty() ? "" : ", collection: " + collection;
+            return "  %s: {topic: 'town/+/+/%s', test: state, raise: '%s'%s}\n".formatted(name, level, raise, place);
+        }
+    }
 
     /** The seconds of a round. Messages are measured and sent only in its first half, so nothing expires at its end. */
     static final int ROUND = 120;
@@ -95,9 +116,9 @@ final class Town {
     /** The 50 m around the depot. */
     static final Place DEPOT = new Place("depot/1", 13.40426, 13.40574);
 
-    static final Geofence DEPOT_GEOFENCE = geofence(DEPOT);
+    static final Geofence DEPOT_GEOFENCE = geofence("depots", DEPOT);
     static final List<Geofence> GEOFENCES =
-            List.of(DEPOT_GEOFENCE, geofence(DISTRICTS.get(0)), geofence(DISTRICTS.get(1)));
+            List.of(DEPOT_GEOFENCE, geofence("districts", DISTRICTS.get(0)), geofence("districts", DISTRICTS.get(1)));
 
     /**
      * The vans whose buffers can have messages without a position or without {@code rpm}. The tracker tests a message
@@ -118,6 +139,23 @@ final class Town {
             new Alarm("running", "rpm", true, 0),
             new Alarm("still-running", "rpm", true, 12.5));
 
+    static final List<StateAlarm> STATE_ALARMS = List.of(
+            new StateAlarm("loaded", "+", "payload.load > 5", "", false),
+            new StateAlarm("aux-loaded", "aux", "payload.load > 5", "", false),
+            new StateAlarm("both", "+", "payload.load > 3 && payload.temp > 3", "", false),
+            new StateAlarm("unknown", "+", "!has(payload.rpm)", "", false),
+            new StateAlarm("away", "main", "payload.rpm > 5", "", true),
+            new StateAlarm("in-district", "+", "payload.load > 5", "districts", false));
+
+    /** The same alarms after a change of the rules, which replaces the condition of the first, and adds two more. */
+    static final List<StateAlarm> LATER_STATE_ALARMS = Stream.concat(
+                    STATE_ALARMS.stream().skip(1),
+                    Stream.of(
+                            new StateAlarm("loaded", "+", "payload.load < 5", "", false),
+                            new StateAlarm("either", "+", "payload.load > 8 || payload.temp > 8", "", false),
+                            new StateAlarm("in-depot", "main", "payload.rpm > 2", "depots", false)))
+            .toList();
+
     /** Where vans stop: 60, 40 and 0 m from the depot, outside the town, and 10 m on either side of the borders. */
     private static final List<Double> STOPS =
             List.of(13.4059, 13.4056, 13.405, 13.39, 13.40985, 13.41015, 13.415, 13.41985, 13.42015);
@@ -134,11 +172,11 @@ final class Town {
         ENTITIES.forEach(entity -> silentRounds.put(entity, random.nextInt(3)));
     }
 
-    private static Geofence geofence(Place place) {
-        return new Geofence(place, new Place(place.id, place.west - 0.00029, place.east + 0.00029));
+    private static Geofence geofence(String collection, Place place) {
+        return new Geofence(collection, place, new Place(place.id, place.west - 0.00029, place.east + 0.00029));
     }
 
-    static String rules(long maxAge) {
+    static String rules(long maxAge, List<StateAlarm> stateAlarms) {
         return """
                publish:
                  - {topic: 'town/{kind}/{id}/+', entity: '{kind}/{id}', locates-client: true}
@@ -160,6 +198,7 @@ final class Town {
                  still-running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots, for: 12.5}
                  empty: {topic: '$hereabouts/aggregates/parked/#', raise: payload.reporting == 0}
                """
+                .concat(stateAlarms.stream().map(StateAlarm::toYaml).collect(Collectors.joining()))
                 .replace(
                         "GARAGES",
                         "for: {stages: [{categories: [district]}]},"
@@ -205,6 +244,13 @@ final class Town {
         }
         round.sort(Comparator.comparingLong(Arrival::time));
         return round;
+    }
+
+    /** Chooses an entity that is to be forgotten before the next round. Its earlier messages are not sent again. */
+    String forget() {
+        String entity = ENTITIES.get(random.nextInt(ENTITIES.size()));
+        sent.removeIf(each -> each.entity.equals(entity));
+        return entity;
     }
 
     /** Returns up to four live messages, which are sent either at once or as a buffer in any order. */

@@ -2,18 +2,22 @@ package io.hereabouts.system;
 
 import io.hereabouts.system.Town.Message;
 import io.hereabouts.system.Town.Place;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * The reference model of what Hereabouts knows about the entities of a {@link Town}. It keeps every message, and
@@ -29,12 +33,32 @@ final class TownModel {
     /** The first arrival of each distinct message. */
     private final Map<Message, Long> arrivals = new LinkedHashMap<>();
 
+    /** The messages of which only the history still knows. */
+    private final Set<Message> forgotten = new HashSet<>();
+
+    /** The live messages that an entity had each time it was forgotten. */
+    private final Map<String, List<List<Message>>> formerTracks = new HashMap<>();
+
     TownModel(long maxAge) {
         this.maxAge = maxAge;
     }
 
     void add(Message message, long arrival) {
         arrivals.putIfAbsent(message, arrival);
+    }
+
+    void forget(String entity) {
+        formerTracks.computeIfAbsent(entity, any -> new ArrayList<>()).add(messages(entity, false));
+        forgotten.addAll(messages(each -> each.entity().equals(entity)));
+    }
+
+    /** Counts the live events of an entity. Forgetting the entity has added the end of whatever had begun. */
+    int events(String entity, ToIntFunction<List<Message>> beginningsAndEnds) {
+        return beginningsAndEnds.applyAsInt(messages(entity, false))
+                + formerTracks.getOrDefault(entity, List.of()).stream()
+                        .mapToInt(beginningsAndEnds)
+                        .map(count -> count + count % 2)
+                        .sum();
     }
 
     private List<Message> messages(Predicate<Message> condition) {
@@ -45,7 +69,8 @@ final class TownModel {
     }
 
     List<Message> messages(String entity, boolean replayed) {
-        return messages(each -> each.entity().equals(entity) && each.replayed() == replayed);
+        return messages(
+                each -> each.entity().equals(entity) && each.replayed() == replayed && !forgotten.contains(each));
     }
 
     /** Returns the messages that the state shows: the replayed ones only if there is no live one. */
@@ -144,6 +169,14 @@ final class TownModel {
         return crossings;
     }
 
+    /** Returns whether an alarm takes an entity to be inside a geofence. An entity without a fix has no visits. */
+    boolean isInside(Town.Geofence geofence, String entity) {
+        List<Message> messages = shown(entity);
+        return lastFix(messages).isPresent()
+                ? crossings(geofence, messages) % 2 == 1
+                : geofence.place().contains(position(entity, messages));
+    }
+
     private boolean isLate(Message fix) {
         return arrivals.keySet().stream()
                 .takeWhile(each -> !each.equals(fix))
@@ -189,7 +222,10 @@ final class TownModel {
             boolean applies = !rule.isOutsideDepot() || (position.isPresent() && !isInDepot);
             Optional<Double> value = number(message.fields().getOrDefault(rule.field(), Optional.empty()));
             since = holds ? since : message.time();
-            holds = applies && value.map(each -> each > Town.THRESHOLD).orElse(holds);
+            boolean isRemoved = Optional.empty().equals(message.fields().get(rule.field()));
+            holds = applies
+                    && !isRemoved
+                    && value.map(each -> each > Town.THRESHOLD).orElse(holds);
 
             Optional<Message> next = messages.stream().skip(i + 1).findFirst();
             long until = holdsUntilNext.test(message, next)
@@ -226,7 +262,7 @@ final class TownModel {
     Map<String, Number> level(Collection<String> entities, String field, long from, long to) {
         DoubleSummaryStatistics seconds = new DoubleSummaryStatistics();
         for (String entity : entities) {
-            List<Message> messages = messages(entity, false);
+            List<Message> messages = messages(each -> each.entity().equals(entity) && !each.replayed());
             for (int i = 0; i < messages.size(); i++) {
                 Optional<Field> held = value(messages.subList(0, i + 1), field);
                 long end = Math.min(
@@ -245,12 +281,19 @@ final class TownModel {
     Map<String, Number> counter(Collection<String> entities, String field, long from, long to) {
         Map<String, Number> step = new HashMap<>();
         for (String entity : entities) {
-            List<Message> readings = readings(entity, field);
+            List<Message> readings = new ArrayList<>(readings(entity, field));
+            double highest = readings.isEmpty() ? 0 : reading(readings.get(0), field);
             for (int i = 1; i < readings.size(); i++) {
+                boolean isLow = reading(readings.get(i), field) < 0.9 * highest;
+                if (isLow && i + 1 < readings.size() && reading(readings.get(i + 1), field) >= 0.9 * highest) {
+                    // A single low reading is a fault.
+                    readings.remove(i);
+                    isLow = false;
+                }
                 Message before = readings.get(i - 1);
                 Message after = readings.get(i);
-                double difference = reading(after, field) - reading(before, field);
-                double increase = difference < 0 ? reading(after, field) : difference;
+                double increase = Math.max(0, reading(after, field) - (isLow ? 0 : highest));
+                highest = (isLow ? 0 : highest) + increase;
                 long overlap = Math.min(to, after.time()) - Math.max(from, before.time());
                 if (overlap > 0) {
                     double share = increase * overlap / (after.time() - before.time());

@@ -33,6 +33,7 @@ public final class StateWithoutKafka {
     }
 
     public void update(Map<String, EntityState> states) throws Exception {
+        table.clear();
         for (var state : states.entrySet()) {
             table.apply(EntityId.of(state.getKey()), Framing.encode(state.getValue()));
         }
