@@ -255,6 +255,19 @@ describe('ruleforms.js', () => {
             assert.deepEqual(saved(keys, { for: '5' }), { ...keys, for: 5 });
     });
 
+    it('should put a new alarm on the state, and leave a stored alarm on its messages', () => {
+        const saved = (keys, changes) => withGuards(edited(FORMS.alarm.fields, splitGuards(keys), changes));
+        const bare = { topic: '$hereabouts/aggregates/flow/#', raise: 'payload.v < 15' };
+        const onState = saved(FORMS.alarm.keys, bare);
+        assert.deepEqual(onState, { ...bare, test: 'state' });
+        assert.match(sentence({ key: 'alarms', keys: onState }).textContent, /while payload.v < 15 .* is cleared\.$/);
+
+        const onMessages = saved({}, bare);
+        assert.deepEqual(onMessages, { ...bare, raise: 'has(payload.v) && (payload.v < 15)' });
+        assert.deepEqual(saved(onMessages, { test: 'state' }), onState);
+        assert.deepEqual(saved(onState, { test: 'messages' }), { ...onMessages, test: 'messages' });
+    });
+
     it('should test an alarm either inside or outside the geofences of a collection', () => {
         const keys = edited(FORMS.alarm.fields, { raise: 'a', collection: 'x' }, { collection: '', outside: 'depots' });
         assert.deepEqual(keys, { raise: 'a', outside: 'depots' });

@@ -542,13 +542,13 @@ class ConsolePageIT {
         browser.type(FORM + " [name=clear]", "payload.speed > 20");
         browser.type(FORM + " [name=topic]", "$hereabouts/aggregates/flow/#");
         browser.press(FORM, "Outside all geofences of zones");
-        browser.sees(FORM, "If no member has a value");
         browser.press(FORM, "Save");
 
         browser.sees("#rules-list", "outside all geofences of zones", "lacks payload.speed, the alarm is cleared");
         assertThat(new String(api.send("GET", "rules", "").body().readAllBytes(), UTF_8))
-                .contains("outside:", "!has(payload.speed) || (payload.speed > 20)")
-                .doesNotContain("no-value");
+                .containsPattern("test: .?state")
+                .contains("outside:", "payload.speed > 20")
+                .doesNotContain("no-value", "has(");
     }
 
     @Test

@@ -27,6 +27,7 @@ const REASONS = new Map(
         stale: 'the other position is too old',
         left: 'has left the geofence',
         entered: 'has entered a geofence',
+        'no-value': 'the value was removed',
     }),
 );
 

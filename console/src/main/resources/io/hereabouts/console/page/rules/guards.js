@@ -1,5 +1,6 @@
 // What an alarm on an aggregate does if no member has a value. The result then lacks the field, and a condition that
 // reads a missing field changes nothing. To clear the alarm instead, its conditions are stored behind `has(…)`.
+// An alarm on the state needs no such guards, because it is cleared when its value is removed.
 
 import { isBalanced } from './hours.js';
 import { aggregateOf } from '../common/readings.js';
@@ -37,7 +38,8 @@ export const unguardedFields = (keys) => fieldsRead(keys).filter((field) => !COU
  *
  * @param {Keys} keys
  */
-export const canGuard = (keys) => fieldsRead(keys).length === 1 && unguardedFields(keys).length === 1;
+export const canGuard = (keys) =>
+    keys.test !== 'state' && fieldsRead(keys).length === 1 && unguardedFields(keys).length === 1;
 
 /**
  * Converts the keys of the form into those of the alarm.

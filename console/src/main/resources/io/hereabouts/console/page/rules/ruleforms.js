@@ -277,14 +277,22 @@ export const FORMS = {
         guide: 'docs/guides/alerts.md#alarms',
         example: 'A garage is nearly full, or a van is too fast.',
         name: 'alarm',
+        keys: { test: 'state' },
         fields: [
             {
                 name: 'raise',
                 label: 'Raise when',
                 type: 'timed',
                 example: 'payload.free < 5',
-                hint: 'A message of a device without the field changes nothing. properties.capacity reads a property of the entity, and user_properties.unit one of the message.',
+                hint: 'A message of a device without the field changes nothing. properties.capacity reads a property of the entity.',
                 isRequired: true,
+            },
+            {
+                name: 'test',
+                label: 'Test this condition on',
+                options: { state: 'the latest values of the entity', messages: 'each message by itself' },
+                absent: 'messages',
+                hint: 'The latest values suit a state, such as an open door. For an event, such as an SOS, test each message.',
             },
             { name: 'from', path: 'raise', label: 'Only from this time of day', type: 'timed', control: 'time' },
             {
@@ -293,7 +301,7 @@ export const FORMS = {
                 label: 'Until this time of day',
                 type: 'timed',
                 control: 'time',
-                hint: 'The hours may span midnight. Without "Clear when", a message outside them clears the alarm.',
+                hint: 'The hours may span midnight. Without "Clear when", the first test outside them clears the alarm.',
                 isRequired: true,
                 when: ({ from }) => Boolean(from),
             },

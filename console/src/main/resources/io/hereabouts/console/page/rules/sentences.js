@@ -90,11 +90,12 @@ function collection(keys) {
 function alarm(stored) {
     const keys = splitGuards(stored);
     const missing = unguardedFields(keys).map(code);
-    const outcome = canGuard(keys) && !keys[NO_VALUE] ? 'is cleared' : 'stays as it is';
+    const isOnState = keys.test === 'state';
+    const outcome = isOnState || (canGuard(keys) && !keys[NO_VALUE]) ? 'is cleared' : 'stays as it is';
     const { raise, from, until, zone } = splitHours(textAt(keys, 'raise'));
     const [clear, seconds, sites, outside] = ['clear', 'for', 'collection', 'outside'].map((key) => textAt(keys, key));
     return [
-        say`Raises an alarm when ${code(raise)}${onTopic(keys)}`,
+        say`Raises an alarm ${isOnState ? 'while' : 'when'} ${code(raise)}${onTopic(keys)}`,
         Number(seconds) > 0 && say` for ${duration(seconds)}`,
         from && ` between ${from} and ${until} (${zone})`,
         sites && say` inside a geofence of ${code(sites)}`,
