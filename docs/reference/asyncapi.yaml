@@ -311,8 +311,8 @@ components:
         location: {$ref: '#/components/schemas/Position'}
         payload:
           description: >-
-            The payload of the message that has raised or cleared the alarm, as JSON or else as a string. Absent if that
-            payload is binary or too large.
+            The payload of the message that has raised or cleared the alarm, as JSON or else as a string. With
+            `test: state`, the entity's merged values. Absent if that payload is binary or too large.
         collection: {type: string, description: 'The name of the collection, if the alarm has one.'}
         geofence: {type: string, description: 'The entity id of the geofence, if the alarm has a collection.'}
         properties: {$ref: '#/components/schemas/GeofenceProperties'}

@@ -7,6 +7,7 @@ aggregates:
 alarms:
   few-bikes:
     topic: '$hereabouts/aggregates/bikes/#'
+    test: state
     raise: payload.bikes < 5
     clear: payload.bikes > 10
     # The first sum of a district may include only some of its stations, so the alarm waits for 15 seconds.

@@ -24,13 +24,14 @@ aggregates:
     fields:
       speed: {mean: payload.speed, weight: payload.vehicles}
 alarms:
-  # An empty road has no speed, and is no jam.
+  # An empty road has no speed, which also clears the alarm.
   jam:
     topic: '$hereabouts/aggregates/flow/#'
-    raise: has(payload.speed) && payload.speed < 15
-    clear: '!has(payload.speed) || payload.speed > 20'
+    test: state
+    raise: payload.speed < 15
+    clear: payload.speed > 20
   # A bus sets this field when it has received the retained message of roadworks.
-  roadworks: {topic: 'vehicles/#', raise: payload.near_roadworks}
+  roadworks: {topic: 'vehicles/#', test: state, raise: payload.near_roadworks}
 silence:
   buses: {topic: 'vehicles/#', after: 15}
 history:

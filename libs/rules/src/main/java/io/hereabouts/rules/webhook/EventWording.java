@@ -114,6 +114,7 @@ public record EventWording(ZoneId zone, Optional<String> consoleUrl, Map<String,
             case "removed" -> ", because the rule or the geofence no longer applies";
             case "stale" -> ", because the position of the geofence is too old";
             case "entered" -> ", because it has entered a geofence";
+            case "no-value" -> ", because the value was removed";
             case "left" -> ", because it has left the geofence";
             default -> "";
         };

@@ -69,6 +69,8 @@ class EventWordingTest {
             event: enter, rule: warm, geofence: site/1, payload: {temp: 4} | Van 7 arrived at Bakery on TIME.
             event: cleared, rule: fast, geofence: site/1, reason: left \
             | The alarm “fast” of Van 7 was cleared at Bakery on TIME, because it has left the geofence.
+            event: cleared, rule: warm, reason: no-value \
+            | The alarm “warm” of Van 7 was cleared on TIME, because the value was removed.
             event: exit, geofence: site/1, replayed: true | Van 7 left Bakery on TIME. This event comes from a replay.
             event: exit, geofence: site/1, late: true \
             | Van 7 left Bakery on TIME. This event is late, because newer messages arrived first.
