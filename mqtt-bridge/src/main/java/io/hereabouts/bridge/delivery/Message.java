@@ -9,6 +9,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -94,11 +95,13 @@ public record Message(
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
     }
 
+    /** Returns what content filters test, which for a message that clears a retained message is the cleared one. */
     public ContentFilter.Input content() {
+        ClearedContent cleared = ClearedContent.in(publication);
         return new ContentFilter.Input(
                 publication.getTopic(),
                 hasEntity() ? key : "",
-                publication.getUserProperties(),
-                publication.getPayload());
+                cleared == null ? publication.getUserProperties() : cleared.properties(),
+                cleared == null ? publication.getPayload() : cleared.payload());
     }
 }

@@ -272,7 +272,7 @@ public final class Publishing {
     private CompletableFuture<Void> send(
             @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
         return publication.getRetain()
-                ? retained.write(user, qos, key, clearing.withPlaceOfCleared(key, publication), isWill)
+                ? retained.write(user, qos, key, clearing.addressedLikeCleared(key, publication), isWill)
                 : writer.write(user, qos, key, publication, isWill);
     }
 

@@ -1,5 +1,7 @@
 package io.hereabouts.bridge.publish;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -13,8 +15,11 @@ import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -49,9 +54,14 @@ public final class RetainedClearing {
     /** The number of keys that one device can have on a topic name: without an entity, an old one and a new one. */
     private static final int FEW = 3;
 
-    /** Waits until the edge has read its own write back from Kafka, which normally takes milliseconds. */
+    /** The time until the edge has read its own write back from Kafka, which normally takes milliseconds. */
+    private static final Duration READ_BACK = Duration.ofSeconds(5);
+
     private static final Executor AFTER_READ_BACK =
-            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
+            CompletableFuture.delayedExecutor(READ_BACK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+    private static final long MAX_RECENT_CONTENT_BYTES = 4 << 20;
+    private static final int CACHE_ENTRY_BYTES = 300;
 
     /**
      * A write that adds a key, clears it, or gives it a place. Its future tells it from a later write of the same key.
@@ -62,6 +72,14 @@ public final class RetainedClearing {
 
     /** @param isShown whether subscribers see the location, which they do not if the publication has borrowed it */
     private record Place(@Nullable LonLat location, boolean isShown, @Nullable String geofence) {}
+
+    /** @param time the event time of the message, by which the newer of two messages is found */
+    private record Content(ClearedContent content, long time) {
+        static Content of(Publication message) {
+            return new Content(
+                    ClearedContent.of(message.getUserProperties(), message.getPayload()), message.getEventTime());
+        }
+    }
 
     /** Writes a publication as {@link Publishing#write} does. */
     interface Writer {
@@ -75,6 +93,15 @@ public final class RetainedClearing {
 
     /** The changes that the sink may not show yet. A client can clear a message right after it has published it. */
     private final ConcurrentNavigableMap<RetainedKey, Change> recent = new ConcurrentSkipListMap<>(RetainedKey.ORDER);
+
+    /** The content of the messages that the sink may not show yet. */
+    private final Cache<RetainedKey, Content> recentContent = CacheBuilder.newBuilder()
+            .expireAfterWrite(READ_BACK)
+            .maximumWeight(MAX_RECENT_CONTENT_BYTES)
+            .weigher((RetainedKey key, Content value) -> CACHE_ENTRY_BYTES
+                    + 2 * key.topic().length()
+                    + value.content().bytes())
+            .build();
 
     RetainedClearing(EdgeId edge, UserPropertyNames names, Publishing.RetainedSink sink, Writer writer) {
         this.edge = edge;
@@ -97,6 +124,14 @@ public final class RetainedClearing {
     void writing(RetainedKey key, Publication publication, CompletableFuture<Void> stored) {
         boolean clears = !publication.getPayload().hasRemaining();
         boolean hasPlace = publication.getLocation() != null || publication.getGeofence() != null;
+        if (!clears) {
+            Content content = Content.of(publication);
+            recentContent.put(key, content);
+            var unused = stored.exceptionally(failure -> {
+                recentContent.asMap().remove(key, content);
+                return null;
+            });
+        }
         if (clears
                 || hasPlace
                 || recent.containsKey(key)
@@ -111,20 +146,30 @@ public final class RetainedClearing {
     }
 
     /**
-     * Gives an empty publication the location and the geofence of the retained message that it clears, unless it has
-     * its own. The empty message then reaches the subscribers that the cleared message has reached. Any other
-     * publication is returned unchanged.
+     * Gives an empty publication the {@link ClearedContent} of the retained message that it clears, and also that
+     * message's location and geofence unless it has its own. The empty message then reaches the subscribers that the
+     * cleared message has reached. Any other publication is returned unchanged.
      */
-    Publication withPlaceOfCleared(String entity, Publication publication) {
+    Publication addressedLikeCleared(String entity, Publication publication) {
         if (publication.getPayload().hasRemaining()) {
             return publication;
         }
         var key = new RetainedKey(publication.getTopic(), entity);
-        return Optional.ofNullable(recent.get(key))
-                .map(Change::place)
-                .or(() -> sink.retainedMessage(key).map(this::placeOf))
-                .map(cleared -> withPlace(publication, cleared))
-                .orElse(publication);
+        Optional<Publication> stored = sink.retainedMessage(key);
+        Optional<Place> place =
+                Optional.ofNullable(recent.get(key)).map(Change::place).or(() -> stored.map(this::placeOf));
+        Publication placed =
+                place.map(cleared -> withPlace(publication, cleared)).orElse(publication);
+        // With a geofence of its own, the empty message would let filters probe the content outside its area.
+        boolean isSecret =
+                publication.getGeofence() != null && place.map(Place::geofence).isPresent();
+        return Stream.concat(Stream.ofNullable(recentContent.asMap().remove(key)), stored.map(Content::of).stream())
+                .max(Comparator.comparingLong(Content::time))
+                .map(newest -> isSecret ? ClearedContent.UNKNOWN : newest.content())
+                .map(content -> Publication.newBuilder(placed)
+                        .setUserProperties(content.addTo(placed.getUserProperties()))
+                        .build())
+                .orElse(placed);
     }
 
     private Publication withPlace(Publication publication, Place cleared) {

@@ -143,15 +143,19 @@ public final class ContentFilter {
 
         final Variables variables;
         private final Map<ContentFilter, Verdict> verdicts = new HashMap<>(2);
+        private final boolean passesIfFailed;
 
         /**
          * Creates the input for one message.
          *
          * @param entity an empty string if the message has no entity
-         * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed
+         * @param payload a buffer whose remaining bytes are the payload; the buffer is not changed. If the payload is
+         *     unknown and therefore null, the message passes each filter that is not false without the payload.
          */
-        public Input(String topic, String entity, List<UserProperty> properties, ByteBuffer payload) {
-            this.variables = new Variables(topic, entity, properties, payload);
+        public Input(String topic, String entity, List<UserProperty> properties, @Nullable ByteBuffer payload) {
+            this.passesIfFailed = payload == null;
+            this.variables =
+                    new Variables(topic, entity, properties, payload == null ? ByteBuffer.allocate(0) : payload);
         }
 
         /**
@@ -160,6 +164,7 @@ public final class ContentFilter {
          * @param payload null if the payload is not known
          */
         public Input(String topic, String entity, Map<String, String> properties, @Nullable ByteBuffer payload) {
+            this.passesIfFailed = false;
             this.variables = payload == null
                     ? new Variables(topic, entity, List.of(), ByteBuffer.allocate(0), () -> properties).withoutText()
                     : new Variables(topic, entity, List.of(), payload, () -> properties);
@@ -214,7 +219,8 @@ public final class ContentFilter {
 
         /** Evaluates a filter on this message, or returns the result of an earlier evaluation of an equal filter. */
         public Verdict test(ContentFilter filter) {
-            return verdicts.computeIfAbsent(filter, absent -> absent.compiled.test(variables));
+            Verdict verdict = verdicts.computeIfAbsent(filter, absent -> absent.compiled.test(variables));
+            return passesIfFailed && verdict == Verdict.FAILED ? Verdict.TRUE : verdict;
         }
     }
 }

@@ -203,7 +203,14 @@ class FeedSourceIT {
                 """,
                 List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
         MqttTestClient rider = cluster.add(MqttTestClient.connected(stack.mqttPort(), "rider"));
-        rider.subscribe("readings/bike/a0", AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)");
+        rider.subscribe(
+                "readings/bike/a0",
+                AT_LEAST_ONCE,
+                "geofence",
+                "CIRCLE (8.6 49.4, 100)",
+                "content-filter",
+                "payload.range < 10");
+        rider.subscribe("readings/bike/a1", AT_LEAST_ONCE, "content-filter", "payload.range < 0");
         rider.subscribe("readings/bike/b0", AT_LEAST_ONCE);
         server.serve(scooters("a", 2));
         ChildProcess first = source().awaitReady();
@@ -234,6 +241,8 @@ class FeedSourceIT {
                 .as("a0 and its removal")
                 .map(String::isEmpty)
                 .containsExactly(false, true);
+        assertThat(rider.received())
+                .noneMatch(each -> each.getTopic().toString().endsWith("/a1"));
         assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds()))
                 .as("three items and the owner record")
                 .hasSize(4);

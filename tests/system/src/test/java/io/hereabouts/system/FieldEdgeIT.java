@@ -32,6 +32,7 @@ import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -57,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -128,6 +130,40 @@ class FieldEdgeIT {
         assertThat(retainedOn(bus.port(), topic)).isEmpty();
         await().until(() -> office.payloads().contains("local"));
         await().untilAsserted(() -> assertThat(retainedOn(west, topic)).isEmpty());
+    }
+
+    @Test
+    void shouldClearARetainedMessageThroughTheContentFiltersThatItPassesOnBothSides() throws Exception {
+        String topic = stack.name("warning");
+        FieldEdge bus = stack.launch("bus", stack.uplink());
+        awaitUplink(bus, true);
+        String severe = "payload.level > 2 && user_properties.kind == 'storm'";
+        List<MqttTestClient> subscribers = List.of(
+                stack.subscriber(west, topic, "content-filter", severe),
+                stack.subscriber(west, "$share/g/" + topic, "content-filter", severe),
+                stack.subscriber(bus.port(), topic, "content-filter", severe));
+        await().atMost(TIMEOUT)
+                .until(() -> !stack.east.subscriptions(stack.relayId("bus")).isEmpty());
+        String large = "{\"level\": 3, \"text\": \"" + "x".repeat(ClearedContent.MAX_BYTES) + "\"}";
+
+        List<String> expected = new ArrayList<>();
+        for (int port : List.of(west, bus.port())) {
+            MqttTestClient service = stack.client(port, "service-" + port);
+            for (String payload : List.of("{\"level\": 1}", "", "{\"level\": 1}", "{\"level\": 3}", "", large, "")) {
+                String[] kind = payload.isEmpty() ? new String[0] : new String[] {"kind", "storm"};
+                service.blocking()
+                        .publish(MqttPackets.message(topic, QOS_1, payload, kind)
+                                .extend()
+                                .retain(true)
+                                .build());
+            }
+            Collections.addAll(expected, "{\"level\": 3}", "", large, "");
+            subscribers.forEach(each -> awaitPayloads(each, expected));
+        }
+
+        assertThat(subscribers.stream().flatMap(each -> each.received().stream()))
+                .flatMap(publish -> publish.getUserProperties().asList())
+                .noneMatch(property -> property.getName().toString().contains("cleared"));
     }
 
     @Test

@@ -179,7 +179,10 @@ final class FeedWriter implements AutoCloseable {
             throws SinkFailedException, IOException, ExecutionException, InterruptedException {
         Map<RetainedKey, @Nullable Entry> inDoubt = new HashMap<>();
         Map<RetainedKey, @Nullable Entry> done = new HashMap<>();
-        changes.toPublish().forEach(item -> done.put(item.key(), Entry.of(item, now)));
+        for (FeedItem item : changes.toPublish()) {
+            Entry entry = Entry.of(item, now);
+            done.put(item.key(), mapping.retain() ? entry.withPayload(item.payload()) : entry);
+        }
         changes.changed()
                 .forEach(item -> inDoubt.put(item.key(), Entry.of(item, now).inDoubt()));
         changes.removed().forEach((key, last) -> {
@@ -265,10 +268,11 @@ final class FeedWriter implements AutoCloseable {
         sink.flush();
     }
 
-    /** Returns the empty publication that clears a retained item, at the item's last place. */
+    /** Returns the empty publication that clears a retained item, with the item's last place and content. */
     private Publication clearing(RetainedKey key, Entry last) {
-        Publication.Builder clearing =
-                PublicationSink.command(RecordMapper.PUBLISHER, key.topic(), "").setRetain(true);
+        Publication.Builder clearing = PublicationSink.command(RecordMapper.PUBLISHER, key.topic(), "")
+                .setRetain(true)
+                .setUserProperties(last.content().addTo(List.of()));
         if (last.lon() != null && last.lat() != null) {
             clearing.setLocation(
                     new ReportedLocation(new Location(last.lon(), last.lat())).toRecord(/* shown= */ false));

@@ -1,9 +1,12 @@
 package io.hereabouts.connectors.source.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,17 +28,20 @@ final class PublishedItems {
     static final Duration REFRESH = Duration.ofMinutes(5);
 
     /**
-     * What is known about a published item. Its place is kept so that its removal reaches the same subscribers.
+     * What is known about a published item. Its place and its payload are kept so that its removal reaches the same
+     * subscribers.
      *
      * @param fingerprint the fingerprint of the last publication; null while a write is under way, so that the item
      *     counts as changed after a failure
+     * @param payload null if it is unknown, is too large for {@link ClearedContent}, or is not retained
      */
     record Entry(
             @Nullable Long fingerprint,
             long publishedAt,
             @Nullable Double lon,
             @Nullable Double lat,
-            @Nullable String geofence) {
+            @Nullable String geofence,
+            @Nullable String payload) {
 
         static Entry of(FeedItem item, long now) {
             ReportedLocation at = item.metadata().location();
@@ -44,11 +50,22 @@ final class PublishedItems {
                     now,
                     at == null ? null : at.location().lon(),
                     at == null ? null : at.location().lat(),
-                    item.metadata().geofence());
+                    item.metadata().geofence(),
+                    /* payload= */ null);
+        }
+
+        Entry withPayload(String json) {
+            return json.length() > ClearedContent.MAX_BYTES
+                    ? this
+                    : new Entry(fingerprint, publishedAt, lon, lat, geofence, json);
+        }
+
+        ClearedContent content() {
+            return payload == null ? ClearedContent.UNKNOWN : ClearedContent.of(List.of(), UTF_8.encode(payload));
         }
 
         Entry inDoubt() {
-            return new Entry(null, publishedAt, lon, lat, geofence);
+            return new Entry(null, publishedAt, lon, lat, geofence, payload);
         }
     }
 
