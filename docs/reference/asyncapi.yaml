@@ -92,6 +92,7 @@ channels:
     description: >-
       The message that causes an `exit` or a `cross` is located outside the area of a subscription with `detect`. If
       your grant covers only that area, you receive this replacement, which lacks the original payload and location.
+      The `exit` of an entity that was forgotten has the same form, on the topic name of the entity's last fix.
     parameters:
       topic: {$ref: '#/components/parameters/topic'}
     messages:
@@ -339,6 +340,7 @@ components:
           description: The first event of the message. The user property `detect` lists all of them.
         entity: {$ref: '#/components/schemas/Entity'}
         time: {$ref: '#/components/schemas/Time'}
+        reason: {type: string, enum: [removed], description: The entity was forgotten or removed by its feed.}
         replayed: {$ref: '#/components/schemas/Replayed'}
     Status:
       type: object

@@ -3,6 +3,8 @@ package io.hereabouts.router;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.index.Matches;
 import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -11,6 +13,7 @@ import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.DeliveryBytes;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.PublicationBytes;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -96,8 +99,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
             deadLetter(publication, source, DeadLetters.UNDECODABLE, e.getMessage());
             return;
         }
-        // These are commands for the tracker, and must not reach the subscribers of $hereabouts/#.
         if (hasTopic(framed, topic, FORGET) || hasTopic(framed, topic, ERASE)) {
+            routeForgetRequest(publication, source);
             return;
         }
         if (RerouteHeader.isIn(publication.headers())) {
@@ -118,6 +121,30 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         for (int i = 0; i < matches.edges(); i++) {
             deliver(i, publication, source, null);
         }
+    }
+
+    /**
+     * Delivers a request to forget entities to the edges that may have to report their exits. Topic filters are not
+     * matched, because the request must not reach the subscribers of {@code $hereabouts/#}.
+     */
+    private void routeForgetRequest(Record<byte[], byte[]> request, RecordMetadata source) {
+        try {
+            Record<byte[], byte[]> sent =
+                    Keys.isForgetPrefix(request.key()) ? request.withValue(withPartitions(request.value())) : request;
+            store.index().lookupDetectingEdges(TrackerTopics.FORGET_HANDLE, matches);
+            for (int i = 0; i < matches.edges(); i++) {
+                deliver(i, sent, source, null);
+            }
+        } catch (UndecodableException e) {
+            deadLetter(request, source, DeadLetters.UNDECODABLE, e.getMessage());
+        }
+    }
+
+    private byte[] withPartitions(byte[] framed) throws UndecodableException {
+        var partitions = new UserProperty(TrackerTopics.PARTITIONS, String.valueOf(generation.partitions()));
+        return Framing.encode(Publication.newBuilder(Framing.decode(framed, Publication.class))
+                .setUserProperties(List.of(partitions))
+                .build());
     }
 
     /**

@@ -70,7 +70,8 @@ public final class CopyAuthorizer {
                 queued.form().events().stream()
                         .filter(event -> events.contains(event.text()))
                         .toList(),
-                queued.form().redacted());
+                queued.form().redacted(),
+                queued.form().gone());
         List<Integer> identifiers = allowed.stream()
                 .map(Cause::identifier)
                 .filter(id -> id != 0)

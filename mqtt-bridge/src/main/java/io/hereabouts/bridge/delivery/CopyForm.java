@@ -2,6 +2,7 @@ package io.hereabouts.bridge.delivery;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Publication;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that are made to a publication for one client. Immutable.
@@ -22,8 +24,18 @@ import java.util.List;
  * @param names the names that the client gave the matching subscriptions
  * @param events the events that the copy reports in its {@code detect} user properties
  * @param redacted whether the client gets only the events, because it may not see the publication itself
+ * @param gone the entity whose exit the copy reports, if the publication is a request to forget; otherwise null
  */
-public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<NamedEvent> events, boolean redacted) {
+public record CopyForm(
+        String topicPrefix,
+        List<Constraint.Name> names,
+        List<NamedEvent> events,
+        boolean redacted,
+        @Nullable Gone gone) {
+
+    public CopyForm(String topicPrefix, List<Constraint.Name> names, List<NamedEvent> events, boolean redacted) {
+        this(topicPrefix, names, events, redacted, null);
+    }
 
     /** A geofence event, with the name that the client gave the subscription that detected the event. */
     public record NamedEvent(Event event, String name) {
@@ -43,10 +55,14 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
         }
     }
 
+    /** Returns the topic name on which the copy is authorized, which lacks the prefix. */
+    public String topicOf(Message message) {
+        return gone == null ? message.publication().getTopic() : gone.topic();
+    }
+
     /** Returns whether the topic name, with the prefix added, still fits MQTT's limit of 65,535 bytes. */
     public boolean fits(Message message) {
-        return topicPrefix.isEmpty()
-                || PacketSize.utf8(topicPrefix + message.publication().getTopic()) <= Message.MAX_FIELD_BYTES;
+        return topicPrefix.isEmpty() || PacketSize.utf8(topicPrefix + topicOf(message)) <= Message.MAX_FIELD_BYTES;
     }
 
     /**
@@ -59,6 +75,9 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
 
     /** Returns the message as it is sent to the client: with the topic prefix, and redacted if necessary. */
     public Message apply(Message message, UserPropertyNames properties) {
+        if (gone != null) {
+            return redact(message.about(gone), properties);
+        }
         if (redacted) {
             return redact(message, properties);
         }
@@ -88,6 +107,9 @@ public record CopyForm(String topicPrefix, List<Constraint.Name> names, List<Nam
             payload.put("entity", message.key());
         }
         payload.put("time", time);
+        if (gone != null) {
+            payload.put("reason", "removed");
+        }
         List<UserProperty> kept = new ArrayList<>(List.of(new UserProperty(properties.eventTime(), time)));
         if (ReplayedProperty.isIn(whole, properties)) {
             payload.put("replayed", true);

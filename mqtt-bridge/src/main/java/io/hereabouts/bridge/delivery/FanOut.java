@@ -2,6 +2,8 @@ package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
+import io.hereabouts.bridge.event.ForgottenEntities;
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
@@ -12,6 +14,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.subscription.Subscription;
@@ -101,6 +104,9 @@ public final class FanOut {
     public List<Recipient> expand(
             List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
         Publication publication = message.publication();
+        if (TrackerTopics.forgets(publication.getTopic())) {
+            return exitsOfForgotten(message, detected);
+        }
         List<Subscription> unshared = new ArrayList<>(handles.size());
         List<Recipient> recipients = new ArrayList<>();
         List<Subscription> members = new ArrayList<>();
@@ -151,6 +157,27 @@ public final class FanOut {
         return recipients;
     }
 
+    /** Returns one copy of a request to forget for each client and each entity that exits. */
+    private List<Recipient> exitsOfForgotten(Message request, List<Detected> exits) {
+        record Exit(String client, Gone gone) {}
+        Map<Exit, Recipients> byExit = new LinkedHashMap<>();
+        for (Detected each : exits) {
+            Subscription subscription = each.subscription();
+            var exit = new Exit(subscription.client(), Objects.requireNonNull(each.gone()));
+            if (matcher.passesContentFilter(subscription, request.about(exit.gone))) {
+                byExit.computeIfAbsent(exit, first -> new Recipients(hasUser(first.client)))
+                        .detected(each);
+            }
+        }
+        List<Recipient> recipients = new ArrayList<>();
+        byExit.forEach((exit, matches) -> {
+            List<Recipient> copies = new ArrayList<>(1);
+            matches.addTo(copies, qosFor(exit.client, request));
+            copies.forEach(copy -> recipients.add(copy.about(exit.gone)));
+        });
+        return recipients;
+    }
+
     private Recipient withCauses(Recipient recipient, List<Subscription> matched) {
         return (matched.size() > 1 || matched.get(0).isConstrained()) && hasUser(recipient.client())
                 ? recipient.causedBy(matched.stream().map(Cause::of).toList())
@@ -198,6 +225,10 @@ public final class FanOut {
     }
 
     private List<Detected> detect(List<Long> handles, Routed routed, boolean isForAll, Predicate<String> isNew) {
+        ForgottenEntities forgotten = routed.forgotten();
+        if (forgotten != null) {
+            return events.forget(forgotten, routed.ref().offset(), isForAll, isNew);
+        }
         Message message = routed.message();
         Fix fix = message.location() == null || events.isEmpty() ? null : routed.fix(names);
         if (fix == null) {

@@ -1,8 +1,10 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -15,6 +17,7 @@ import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +96,20 @@ public record Message(
     /** Returns a copy of this message that is sent with the user property {@code event-time}. */
     public Message withEventTime(UserPropertyNames names) {
         return new Message(key, EventTimeProperty.ensured(publication, names), hops, location, geofence);
+    }
+
+    /**
+     * Returns the message that a request to forget stands for at one entity. The message has its own publication id,
+     * and its content is unknown.
+     */
+    Message about(Gone gone) {
+        Publication exit = Publication.newBuilder(publication)
+                .setTopic(gone.topic())
+                .setPublicationId(Sha256.shortHex(publication.getPublicationId() + gone))
+                .setUserProperties(ClearedContent.UNKNOWN.addTo(List.of()))
+                .setPayload(ByteBuffer.allocate(0))
+                .build();
+        return new Message(gone.entity(), exit, hops, null, null);
     }
 
     /** Returns what content filters test, which for a message that clears a retained message is the cleared one. */

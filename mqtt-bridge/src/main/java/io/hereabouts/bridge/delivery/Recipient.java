@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.delivery;
 
 import io.hereabouts.bridge.delivery.CopyForm.NamedEvent;
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -50,8 +51,14 @@ public record Recipient(
                 subscriptionIdentifiers,
                 retain,
                 group,
-                new CopyForm(topicPrefix, redacted ? List.of() : names(), events, redacted),
+                new CopyForm(topicPrefix, redacted ? List.of() : names(), events, redacted, form.gone()),
                 causes);
+    }
+
+    /** Returns a copy of this recipient that reports the exit of a forgotten entity; null stands for no such exit. */
+    public Recipient about(@Nullable Gone gone) {
+        var changed = new CopyForm(form.topicPrefix(), names(), form.events(), form.redacted(), gone);
+        return new Recipient(client, qos, subscriptionIdentifiers, retain, group, changed, causes);
     }
 
     public Recipient causedBy(List<Cause> all) {

@@ -1,11 +1,15 @@
 package io.hereabouts.bridge.delivery;
 
+import com.google.common.primitives.Ints;
+import io.hereabouts.bridge.event.ForgottenEntities;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.Fixes;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
@@ -13,6 +17,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +74,28 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
         Publication publication = message.publication();
         String thing = message.hasEntity() ? message.key() : "\0" + publication.getPublisher();
         return Fixes.of(thing, publication, names, ref.appendedAt(), ref.offset());
+    }
+
+    /** Returns the entities that the message asks to forget; null if the message is no valid request to forget. */
+    @Nullable
+    ForgottenEntities forgotten() {
+        Publication request = message.publication();
+        if (!TrackerTopics.forgets(request.getTopic())) {
+            return null;
+        }
+        if (message.hasEntity()) {
+            return ForgottenEntities.only(message.key());
+        }
+        String prefix =
+                StandardCharsets.UTF_8.decode(request.getPayload().duplicate()).toString();
+        return request.getUserProperties().stream()
+                .filter(property -> property.getName().equals(TrackerTopics.PARTITIONS))
+                .flatMap(property -> Stream.ofNullable(Ints.tryParse(property.getValue())))
+                .filter(partitions ->
+                        partitions > 0 && Keys.isForgetPrefix(message.key().getBytes(StandardCharsets.UTF_8)))
+                .findFirst()
+                .map(partitions -> ForgottenEntities.withPrefix(prefix, delivery.getPartition(), partitions))
+                .orElse(null);
     }
 
     /** Returns the position of the publication in the Kafka topic {@code publications}. */

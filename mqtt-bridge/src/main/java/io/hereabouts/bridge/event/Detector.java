@@ -39,7 +39,7 @@ final class Detector {
      * @param shared the last fix that the group is about to record for the thing; null if the group does not record
      *     this fix
      */
-    record Offer(Fix fix, List<Long> handles, List<Fence> near, @Nullable LastFix shared) {}
+    record Offer(String topic, Fix fix, List<Long> handles, List<Fence> near, @Nullable LastFix shared) {}
 
     final TrackLog log;
     final DetectorGroup group;
@@ -150,8 +150,12 @@ final class Detector {
             visits = visitsAfter(before, offer, out);
         } finally {
             // If the new last fix equals the group's, the track reuses the group's object to save memory.
-            log.trackChanged(
-                    update(fix.thing(), shared != null && shared.equals(next) ? shared : next, visits, shared != null));
+            log.trackChanged(update(
+                    fix.thing(),
+                    shared != null && shared.equals(next) ? shared : next,
+                    visits,
+                    offer.topic(),
+                    shared != null));
         }
         return true;
     }
@@ -179,6 +183,26 @@ final class Detector {
         }
         after.addAll(result.visits());
         return after;
+    }
+
+    /**
+     * Ends the visits of a forgotten entity, and adds its exits to {@code out}. The track is emptied and not removed,
+     * because it must replace the track in the stored pages.
+     *
+     * @param offset the offset of the request in the deliveries
+     */
+    void forget(String entity, long offset, List<Detected> out) {
+        Track before = stateOf(entity);
+        // In place of an unknown topic name, any name will do that the subscription matches.
+        String topic = before.topic.isEmpty() ? group.topicFilter.value().replaceAll("[+#]", "_") : before.topic;
+        for (Visit<Fence> visit : before.visits) {
+            Fence fence = visit.fence();
+            if (!fence.removed && fence.detects(Event.EXIT) && topic.length() <= Gone.MAX_TOPIC_LENGTH) {
+                out.add(new Detected(fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic)));
+            }
+        }
+        log.recordEvent(offset, before);
+        log.trackChanged(update(entity, LastFix.NONE, List.of(), "", /* isShared= */ true));
     }
 
     /** Computes the events that a fix would cause for one subscription, without applying the fix. */
@@ -209,7 +233,8 @@ final class Detector {
                 this,
                 thing,
                 shared != null && supersedes(shared, own) ? shared.last : last,
-                own == null ? List.of() : own.visits);
+                own == null ? List.of() : own.visits,
+                own == null ? "" : own.topic);
     }
 
     /**
@@ -233,7 +258,7 @@ final class Detector {
         if (detectingCross > 0) {
             group.fixes.forEachAfter(copiedUpTo, shared -> {
                 if (supersedes(shared, find(shared.thing))) {
-                    log.trackChanged(update(shared.thing, shared.last, List.of(), /* isShared= */ true));
+                    log.trackChanged(update(shared.thing, shared.last, List.of(), "", /* isShared= */ true));
                 }
             });
             copiedUpTo = group.fixes.nextNumber();
@@ -248,12 +273,13 @@ final class Detector {
     /**
      * Sets the last fix and the visits of a thing, and returns its track, which is created if necessary.
      *
+     * @param topic the topic name of the last fix
      * @param isShared whether the group has the same last fix, and can therefore find the thing's next crossing
      */
-    Track update(String thing, LastFix last, List<Visit<Fence>> visits, boolean isShared) {
+    Track update(String thing, LastFix last, List<Visit<Fence>> visits, String topic, boolean isShared) {
         Track track = find(thing);
         if (track == null) {
-            track = new Track(this, thing, last, List.of());
+            track = new Track(this, thing, last, List.of(), "");
             outside.put(thing, track);
         } else {
             account(-track.bytes());
@@ -264,6 +290,7 @@ final class Detector {
         }
         track.last = last;
         track.visit(visits);
+        track.topic = visits.isEmpty() || topic.length() > Gone.MAX_TOPIC_LENGTH ? "" : topic;
         account(track.bytes());
         group.setFollowed(track, !visits.isEmpty() || (detectingCross > 0 && !isShared));
         return track;

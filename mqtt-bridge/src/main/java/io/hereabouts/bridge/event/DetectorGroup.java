@@ -112,7 +112,7 @@ final class DetectorGroup {
      * @param isForAll whether the fix is meant for all sessions that are not catching up. If not, the group does not
      *     record the fix.
      */
-    void offer(Fix fix, List<Long> handles, boolean isForAll, BiConsumer<Detector, Detector.Offer> each) {
+    void offer(String topic, Fix fix, List<Long> handles, boolean isForAll, BiConsumer<Detector, Detector.Offer> each) {
         List<Long> routed = new ArrayList<>(handles);
         routed.retainAll(byHandle.keySet());
         if (routed.isEmpty()) {
@@ -134,9 +134,24 @@ final class DetectorGroup {
             long lateUpTo = isForAll && known != null && known.handles.containsAll(routed) ? known.number : 0;
             detectingCross.tailMap(lateUpTo).values().forEach(include);
         }
-        concerned.forEach((detector, near) -> each.accept(detector, new Detector.Offer(fix, routed, near, shared)));
+        concerned.forEach(
+                (detector, near) -> each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared)));
         if (shared != null) {
             fixes.put(fix.thing(), shared, routed);
+        }
+    }
+
+    /**
+     * Calls {@code each} for every detector that follows a forgotten entity, and deletes the group's fixes of these
+     * entities if {@code isForAll}.
+     */
+    void forget(ForgottenEntities entities, boolean isForAll, BiConsumer<Detector, String> each) {
+        for (String entity : entities.among(followers.keySet())) {
+            List.copyOf(Objects.requireNonNull(followers.get(entity)))
+                    .forEach(detector -> each.accept(detector, entity));
+        }
+        if (isForAll) {
+            fixes.remove(entities);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
     private final TopicTree<DetectorGroup> byFilter = new TopicTree<>();
+    private final Set<DetectorGroup> groups = new LinkedHashSet<>();
     private final EdgeMetrics metrics;
     private final long maxBytes;
     private final Function<String, @Nullable String> userOf;
@@ -89,6 +91,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
                             byFilter.computeIfAbsent(filter, () -> new DetectorGroup(filter, this::account));
                     Detector detector = new Detector(log, group, this::account);
                     group.detectors.add(detector);
+                    groups.add(group);
                     return detector;
                 })
                 .put(subscription, area);
@@ -108,6 +111,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
         if (detector.group.detectors.isEmpty()) {
             account(-detector.group.fixes.bytes());
             byFilter.remove(filter);
+            groups.remove(detector.group);
         }
         if (log.detectors.remove(filter, detector) && log.detectors.isEmpty()) {
             byClient.remove(subscription.client());
@@ -149,12 +153,33 @@ public final class Events implements SubscriptionTable.DetectionListener {
                     }
                 });
         byFilter.forEachMatching(topic, group -> {
-            group.offer(tracked, handles, isForAll, detection);
+            group.offer(topic, tracked, handles, isForAll, detection);
             evictIfFull();
         });
         detected.sort(Comparator.comparing(Detected::event));
         detected.forEach(each -> metrics.event(each.event()));
         return detected;
+    }
+
+    /**
+     * Ends the live visits of forgotten entities, and returns their exits. Their next fix inside is an enter. One entity
+     * costs two lookups for each distinct topic filter, and a prefix costs a test of each tracked thing.
+     *
+     * @param offset the offset of the request in the deliveries
+     * @param isForAll whether the request is meant for all sessions that are not catching up
+     * @param isNew selects the clients whose sessions have not yet processed the request
+     */
+    public List<Detected> forget(ForgottenEntities entities, long offset, boolean isForAll, Predicate<String> isNew) {
+        List<Detected> exits = new ArrayList<>();
+        for (DetectorGroup group : groups) {
+            group.forget(entities, isForAll, (detector, entity) -> {
+                if (isNew.test(detector.log.client)) {
+                    detector.forget(entity, offset, exits);
+                }
+            });
+        }
+        exits.forEach(each -> metrics.event(each.event()));
+        return exits;
     }
 
     /**

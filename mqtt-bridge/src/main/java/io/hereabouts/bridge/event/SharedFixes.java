@@ -4,6 +4,7 @@ import io.hereabouts.model.event.LastFix;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,10 @@ final class SharedFixes {
     void evict() {
         byThing.remove(sentinel.newer.thing);
         unlink(sentinel.newer);
+    }
+
+    void remove(ForgottenEntities entities) {
+        entities.among(byThing.keySet()).forEach(entity -> unlink(Objects.requireNonNull(byThing.remove(entity))));
     }
 
     private void unlink(Entry entry) {

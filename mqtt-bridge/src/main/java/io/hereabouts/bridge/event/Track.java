@@ -11,8 +11,8 @@ import java.util.List;
 final class Track {
 
     /**
-     * The estimated memory of a track in bytes, including its map entries and its stored form, but without the thing's
-     * name and the visits.
+     * The estimated memory of a track in bytes, including its map entries and its stored form, but without its
+     * names and the visits.
      */
     private static final int BYTES = 220;
 
@@ -30,10 +30,14 @@ final class Track {
     /** One visit for each fence that the thing is inside. The list is immutable, so that tracks can share it. */
     List<Visit<Fence>> visits;
 
+    /** The topic name of the last fix; empty if there are no visits, or if the name is unknown or too long. */
+    String topic;
+
     /** True if the detector must get the thing's next fix wherever that is, for example to detect an exit. */
     boolean followed;
 
-    Track(Detector detector, String thing, LastFix last, List<Visit<Fence>> visits) {
+    Track(Detector detector, String thing, LastFix last, List<Visit<Fence>> visits, String topic) {
+        this.topic = topic;
         this.detector = detector;
         this.thing = thing;
         this.last = last;
@@ -47,6 +51,6 @@ final class Track {
 
     /** Returns the estimated memory of this track, in bytes. */
     long bytes() {
-        return BYTES + 2L * thing.length() + (long) VISIT_BYTES * visits.size();
+        return BYTES + 2L * (thing.length() + topic.length()) + (long) VISIT_BYTES * visits.size();
     }
 }

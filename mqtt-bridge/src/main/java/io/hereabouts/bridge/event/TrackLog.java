@@ -230,7 +230,8 @@ final class TrackLog {
                     track.last.lat(),
                     track.last.time(),
                     /* ahead= */ 0L,
-                    visits));
+                    visits,
+                    track.topic));
             bytes += track.bytes();
         }
         return Framing.encode(new TrackPage(List.copyOf(names.keySet()), stored));
@@ -264,7 +265,7 @@ final class TrackLog {
                 }
             }
             var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime());
-            detector.update(stored.getThing(), last, visits, /* isShared= */ false);
+            detector.update(stored.getThing(), last, visits, stored.getTopic(), /* isShared= */ false);
         }
     }
 

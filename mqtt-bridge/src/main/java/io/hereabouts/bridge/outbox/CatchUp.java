@@ -17,6 +17,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -386,8 +388,10 @@ final class CatchUp {
             }
         }
         List<Routed> deliveries = new ArrayList<>();
-        batch.records().forEach(record -> Routed.reread(logs.of(of), record, subscriptions.table()::hasAny)
-                .ifPresent(deliveries::add));
+        LongPredicate isWanted = handle ->
+                handle == TrackerTopics.FORGET_HANDLE || subscriptions.table().hasAny(handle);
+        batch.records()
+                .forEach(record -> Routed.reread(logs.of(of), record, isWanted).ifPresent(deliveries::add));
         long next = batch.next();
         if (of.equals(edge) && recent != null && next >= consumedBefore) {
             recent.stream()

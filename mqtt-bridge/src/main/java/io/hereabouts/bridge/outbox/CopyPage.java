@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.Cause;
 import io.hereabouts.bridge.delivery.CopyForm;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.RecordRef;
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.model.interest.Group;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
@@ -112,7 +113,9 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
             return List.of();
         }
         int id = Framing.schemaId(bytes);
-        if (id != SchemaIds.QUEUE_PAGE && id != SchemaIds.QUEUE_PAGE_WITHOUT_CAUSES) {
+        if (id != SchemaIds.QUEUE_PAGE
+                && id != SchemaIds.QUEUE_PAGE_WITHOUT_GONE
+                && id != SchemaIds.QUEUE_PAGE_WITHOUT_CAUSES) {
             throw new UndecodableException("queue page: unexpected schema id " + id);
         }
         try {
@@ -172,6 +175,7 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
     private static CopyKind encode(Kind kind, Map<Cause, Integer> causes) {
         Recipient recipient = kind.recipient();
         Group group = recipient.group();
+        Gone gone = recipient.form().gone();
         return new CopyKind(
                 kind.log().topic(),
                 kind.log().partition(),
@@ -190,7 +194,9 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
                 recipient.form().redacted(),
                 recipient.causes().stream()
                         .map(cause -> causes.computeIfAbsent(cause, added -> causes.size()))
-                        .toList());
+                        .toList(),
+                gone == null ? "" : gone.entity(),
+                gone == null ? "" : gone.topic());
     }
 
     private static Kind decode(String client, CopyKind kind, List<Cause> causes) {
@@ -218,6 +224,10 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
                                         .map(CopyForm.NamedEvent::parse)
                                         .toList(),
                                 kind.getRedacted())
+                        .about(
+                                kind.getGoneEntity().isEmpty()
+                                        ? null
+                                        : new Gone(kind.getGoneEntity(), kind.getGoneTopic()))
                         .causedBy(kind.getCauses().stream().map(causes::get).toList()));
     }
 }

@@ -54,7 +54,7 @@ final class PublishPackets {
     Outbound.@Nullable Publish of(Copy copy, Link.Options options) {
         Message whole = Objects.requireNonNull(copy.message);
         Recipient recipient =
-                authorizer.authorize(copy.recipient, whole.publication().getTopic());
+                authorizer.authorize(copy.recipient, copy.recipient.form().topicOf(whole));
         if (recipient == null) {
             return null;
         }

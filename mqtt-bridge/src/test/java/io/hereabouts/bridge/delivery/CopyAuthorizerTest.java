@@ -3,6 +3,7 @@ package io.hereabouts.bridge.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.event.Detected;
+import io.hereabouts.bridge.event.Gone;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.outbox.StoredCopies;
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -24,6 +25,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CopyAuthorizerTest {
 
@@ -110,10 +113,26 @@ class CopyAuthorizerTest {
     }
 
     @Test
-    void shouldAuthorizeACopyOfVersion3ByItsSubscription() throws UndecodableException {
-        // These bytes are a page with one copy, whose neighborhood-id is "north".
+    void shouldRestrictTheStoredExitOfAForgottenEntityToTheGrantedArea() {
+        var gone = new Gone("bus/7", "buses/7");
+        Recipient both = StoredCopies.roundTrip(
+                queued(new Detected(NORTH, Event.EXIT, false), new Detected(SOUTH, Event.EXIT, false))
+                        .about(gone));
+
+        CopyForm form = sent(both, of(NORTH)).orElseThrow().form();
+
+        assertThat(form.gone()).isEqualTo(gone);
+        assertThat(form.events()).containsExactly(new CopyForm.NamedEvent(Event.EXIT, "north"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, ''", "35, 0000"})
+    void shouldAuthorizeACopyOfAnEarlierVersionByItsSubscription(String schema, String causes)
+            throws UndecodableException {
+        // These bytes are a page of 3.0.0 or 4.1.0 with one copy, whose neighborhood-id is "north".
         byte[] page = HexFormat.of()
-                .parseHex("003b9aca12" + "0202640002" + "020a6e6f72746800" + "0000000000000000" + "02000000000000");
+                .parseHex("003b9aca" + schema + "0202640002" + "020a6e6f72746800" + "0000000000000000" + causes
+                        + "02000000000000");
         Recipient stored = StoredCopies.firstRecipient("c", page);
         table.put(NORTH);
         table.put(SOUTH);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.bridge.location.ClientLocations;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
@@ -14,17 +15,21 @@ import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.ConstraintParser;
 import io.hereabouts.schemas.subscription.Subscription;
 import io.hereabouts.testkit.oracle.EventOracle;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -237,6 +242,62 @@ class EventsTest {
         assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, millis(9), millis(9), true, 0, appendedAt)))
                 .isEqualTo(new Events.Preview(true, false, List.of(Event.EXIT)));
         assertThat(fix(200, 1)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldEndTheVisitsOfAForgottenEntityOnceAndLetItEnterAgainWithAnyTime() throws Exception {
+        fence("a", 0, 100, "enter,exit");
+        fence("b", 0, 200, "enter");
+        fix(0, 10);
+        events.encode("c");
+
+        assertThat(forget(ForgottenEntities.only("tram"))).isEmpty();
+        assertThat(forget(ForgottenEntities.only("bus"))).containsExactly("exit a bus t");
+        assertThat(events.haveChanged("c")).isTrue();
+        assertThat(fix(0, 5)).containsExactlyInAnyOrder("enter a", "enter b");
+        forget(ForgottenEntities.only("bus"));
+        restart(events.encode("c").orElseThrow());
+        assertThat(forget(ForgottenEntities.only("bus"))).isEmpty();
+    }
+
+    @Test
+    void shouldForgetByPrefixOnlyTheLiveEntitiesOfOnePartition() {
+        fence("a", 0, 100, "exit");
+        List<String> buses = IntStream.range(0, 10).mapToObj(i -> "bus/" + i).toList();
+        buses.forEach(bus -> fix(bus, at(0, 0), 0, 0));
+        List.of("tram", "\0client").forEach(other -> fix(other, at(0, 0), 0, 0));
+
+        for (int partition = 0; partition < 2; partition++) {
+            int own = partition;
+            assertThat(forget(ForgottenEntities.withPrefix("bus/", own, 2)))
+                    .isNotEmpty()
+                    .isEqualTo(buses.stream()
+                            .filter(bus -> Partitions.partitionOf(EntityId.of(bus), 2) == own)
+                            .map(bus -> "exit a " + bus + " t")
+                            .toList());
+        }
+        assertThat(forget(ForgottenEntities.withPrefix("", 0, 1))).containsExactly("exit a tram t");
+    }
+
+    @Test
+    void shouldGiveAVisitOfAnEarlierVersionAnExitOnATopicNameThatMatches() throws Exception {
+        fence("a", 0, 100, "exit");
+        // These bytes are a page of 4.1.0, in which "bus" is inside "a" of the topic filter "#".
+        byte[] page = HexFormat.of()
+                .parseHex("003b9aca18" + "040223026100" + "020006627573" + "00".repeat(18) + "0202000000");
+        restart(new Events.Stored(new StoredEvents(0L, 0, ByteBuffer.wrap(page)), Map.of()));
+
+        assertThat(forget(ForgottenEntities.only("bus"))).containsExactly("exit a bus _");
+    }
+
+    private List<String> forget(ForgottenEntities entities) {
+        return events.forget(entities, offset++, true, client -> true).stream()
+                .map(each -> {
+                    Gone gone = Objects.requireNonNull(each.gone());
+                    return each.event() + " " + each.subscription().name().orElseThrow() + " " + gone.entity() + " "
+                            + gone.topic();
+                })
+                .toList();
     }
 
     @Test

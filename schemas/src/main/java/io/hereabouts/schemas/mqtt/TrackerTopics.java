@@ -1,5 +1,7 @@
 package io.hereabouts.schemas.mqtt;
 
+import io.hereabouts.model.geofence.Region;
+
 /**
  * The MQTT topic names that have a special meaning for the tracker. No client, replay or source can publish to a name
  * that begins with {@code $}, and the topic filter {@code #} does not match such a name (MQTT 5.0 §4.7.2).
@@ -46,7 +48,21 @@ public final class TrackerTopics {
      */
     public static final String AGGREGATES = "$hereabouts/aggregates/";
 
+    /**
+     * The handle with which routers deliver a {@link #FORGET} or an {@link #ERASE} to the edges that may detect events.
+     * No publication matches this region, so no subscriber gets the request itself.
+     */
+    public static final long FORGET_HANDLE = Region.NOWHERE.id().handle();
+
+    /** The user property in which a router tells edges the number of partitions, for a request with a prefix. */
+    public static final String PARTITIONS = "partitions";
+
     private TrackerTopics() {}
+
+    /** Returns whether a topic name is {@link #FORGET} or {@link #ERASE}. */
+    public static boolean forgets(String topic) {
+        return topic.equals(FORGET) || topic.equals(ERASE);
+    }
 
     public static boolean isAggregate(String topic) {
         return topic.startsWith(AGGREGATES);

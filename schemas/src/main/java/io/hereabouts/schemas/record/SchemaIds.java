@@ -72,13 +72,14 @@ public final class SchemaIds {
     public static final int EDGE_REMOVAL = BASE + 14;
     public static final int WILL = BASE + 15;
     public static final int SESSION_CLAIM = BASE + 16;
-    public static final int QUEUE_PAGE = BASE + 53;
+    public static final int QUEUE_PAGE = BASE + 59;
+    public static final int QUEUE_PAGE_WITHOUT_GONE = BASE + 53;
     public static final int QUEUE_PAGE_WITHOUT_CAUSES = BASE + 18;
     public static final int EDGE_CHECKPOINT = BASE + 51;
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
     public static final int UPLOAD_WATERMARK = BASE + 23;
-    public static final int TRACK_PAGE = BASE + 24;
+    public static final int TRACK_PAGE = BASE + 60;
     public static final int ENVELOPE = BASE + 25;
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int BARRIER = BASE + 28;
@@ -133,6 +134,8 @@ public final class SchemaIds {
      */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
             Map.entry(QUEUE_PAGE_WITHOUT_CAUSES, "queue_page-3.0.avsc"),
+            Map.entry(QUEUE_PAGE_WITHOUT_GONE, "queue_page-4.1.avsc"),
+            Map.entry(BASE + 24, "track_page-4.1.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),

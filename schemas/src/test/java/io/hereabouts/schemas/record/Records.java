@@ -182,7 +182,9 @@ final class Records {
                 text(r),
                 list(r, () -> text(r)),
                 r.nextBoolean(),
-                list(r, () -> integer(r)));
+                list(r, () -> integer(r)),
+                text(r),
+                text(r));
     }
 
     private static CopyCause cause(SplittableRandom r) {

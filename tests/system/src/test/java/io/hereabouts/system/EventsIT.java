@@ -6,7 +6,9 @@ import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.bridge.Edge;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
@@ -15,8 +17,11 @@ import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.field.FieldEdge;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Background;
@@ -27,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -207,6 +213,99 @@ class EventsIT {
         } catch (Exception e) {
             throw new CompletionException(e);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TrackerTopics.FORGET, TrackerTopics.ERASE})
+    void shouldReportTheExitOfAForgottenEntityAndItsReturn(String request) throws Exception {
+        MqttTestClient office = stack.client(stack.east.port(), "office");
+        subscribe(office, 1);
+        MqttTestClient ofTrams = stack.subscriber(
+                stack.west.port(),
+                topic,
+                "geofence",
+                "CIRCLE (1 0, 100)",
+                "geofence-id",
+                "1",
+                "detect",
+                "exit",
+                "content-filter",
+                "entity.endsWith('tram') && payload.lon > 0");
+        MqttTestClient driver = stack.client(stack.west.port(), "bus");
+        String bus = entity;
+
+        for (String vehicle : List.of(bus, stack.name("tram"))) {
+            entity = vehicle;
+            drive(driver, 1);
+            forget(request, vehicle, /* isPrefix= */ false);
+            drive(driver, 1);
+
+            next(office, "enter 1");
+            assertGone(next(office, "exit 1"), vehicle);
+            next(office, "enter 1");
+        }
+        assertGone(next(ofTrams, "exit 1"), entity);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @OwnStack("stops an edge")
+    void shouldQueueAnExitForEachEntityOfAPrefixWhileTheSessionIsOffline(boolean isEdgeDown) throws Exception {
+        Edge edge = stack.startEdge("third");
+        MqttTestClient office =
+                stack.add(MqttTestClient.create(edge.port(), "office")).startSession(HOUR);
+        subscribe(office, 1);
+        MqttTestClient driver = stack.client(stack.west.port(), "bus");
+        List<String> buses = FieldStack.numbered("bus/", 6);
+        for (String vehicle : Iterables.concat(buses, List.of("tram/1"))) {
+            entity = vehicle;
+            drive(driver, 1);
+            next(office, "enter 1");
+        }
+        // The SUBACK of this subscription shows that the edge has processed the PUBACKs.
+        subscribe(office, 2);
+        office.disconnect();
+        if (isEdgeDown) {
+            edge.close();
+        }
+
+        forget(TrackerTopics.FORGET, "bus/", /* isPrefix= */ true);
+
+        MqttTestClient again = stack.add(MqttTestClient.create(stack.west.port(), "office"));
+        assertThat(again.resumeSession(HOUR)).isTrue();
+        Map<String, String> idsByEntity = new HashMap<>();
+        for (int i = 0; i < buses.size(); i++) {
+            Mqtt5Publish exit = next(again, "exit 1");
+            String gone = propertyValues(exit, "entity").get(0);
+            assertGone(exit, gone);
+            idsByEntity.put(gone, propertyValues(exit, "publication-id").get(0));
+        }
+        assertThat(idsByEntity).containsOnlyKeys(buses);
+        assertThat(idsByEntity.values()).doesNotHaveDuplicates();
+        drive(driver, 2);
+        next(again, "exit 1", "enter 2");
+    }
+
+    private void forget(String request, String id, boolean isPrefix) throws Exception {
+        try (KafkaPublicationSink sink = KafkaPublicationSink.open(stack.kafka, stack.topics)) {
+            if (isPrefix) {
+                sink.sendToAllPartitions(
+                        Keys.forgetPrefix(),
+                        PublicationSink.command("test", request, id).build());
+            } else {
+                sink.send(
+                        EntityId.of(id),
+                        PublicationSink.command("test", request, "").build());
+            }
+            sink.flush();
+        }
+    }
+
+    private void assertGone(Mqtt5Publish exit, String gone) {
+        assertThat(exit.getTopic()).hasToString(topic);
+        assertThat(MqttPackets.payload(exit))
+                .startsWith("{\"event\":\"exit\",\"entity\":\"" + gone + "\"")
+                .endsWith("\"reason\":\"removed\"}");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.hereabouts.model.index;
 
+import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.topic.TopicTree;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -29,6 +31,9 @@ public final class DirectInterests {
 
     /** A list of one element for each edge. Topic filters with only that edge share the list, to save memory. */
     private final Map<EdgeId, List<EdgeId>> singletons = new HashMap<>();
+
+    /** The number of interests in {@link Region#EARTH}, for each edge that has any. */
+    private final Map<EdgeId, Long> onEarth = new ConcurrentHashMap<>();
 
     /** The lock for the content of the trees. A lookup in a region without a tree, the usual case, takes no lock. */
     private final ReadWriteLock lock = new StampedLock().asReadWriteLock();
@@ -90,6 +95,9 @@ public final class DirectInterests {
             } else {
                 inRegions.addAndGet(added);
             }
+            if (added != 0 && interest.neighborhood().equals(Region.EARTH.id())) {
+                onEarth.merge(interest.edge(), added, (a, b) -> a + b == 0 ? null : a + b);
+            }
         } finally {
             lock.writeLock().unlock();
         }
@@ -106,6 +114,11 @@ public final class DirectInterests {
     /** Returns the estimated heap size of the interests in bytes, in constant time. */
     public long heapBytes() {
         return bytes.get();
+    }
+
+    /** Returns a view of the edges that have an interest in {@link Region#EARTH}. */
+    Set<EdgeId> edgesOnEarth() {
+        return onEarth.keySet();
     }
 
     boolean hasPlain() {

@@ -55,6 +55,9 @@ public final class FilterIndex {
     private final Map<EdgeId, Integer> edgeCodes = new HashMap<>();
     private EdgeId[] edges = new EdgeId[8];
 
+    /** The number of unshared interests, for each edge that has any. */
+    private final Map<EdgeId, Integer> unsharedByEdge = new HashMap<>();
+
     private final long[] regionHandles = new long[Region.MAX_PER_LOCATION];
     private int regions;
 
@@ -170,6 +173,7 @@ public final class FilterIndex {
                 || !interests.renew(neighborhood, NeighborhoodRoutes.interest(filter, edge), epoch, version)) {
             int used = filters.use(interest.topicFilter());
             interests.add(neighborhood, NeighborhoodRoutes.interest(used, edge), epoch, version);
+            unsharedByEdge.merge(interest.edge(), 1, Integer::sum);
         }
         return true;
     }
@@ -198,6 +202,7 @@ public final class FilterIndex {
         } else if (interests.isRemovable(neighborhood, written, epoch, version)) {
             tombstones.remember(interest, epoch, version);
             interests.remove(neighborhood, written);
+            unsharedByEdge.computeIfPresent(interest.edge(), (same, count) -> count == 1 ? null : count - 1);
             filters.release(filter);
             forgetIfUnused(neighborhood);
             renumberFilters();
@@ -308,6 +313,18 @@ public final class FilterIndex {
                 shares.addChosen(region, Rendezvous.hash(entity), name, known, out);
             }
         }
+    }
+
+    /**
+     * Finds the edges that may have a subscription to events. Such a subscription is never shared, and is routed by a
+     * neighborhood or by {@link Region#EARTH}.
+     *
+     * @param out is cleared, and then receives each of these edges with the given handle
+     */
+    public void lookupDetectingEdges(long handle, Matches out) {
+        out.begin(edges, edgeCodes.size());
+        unsharedByEdge.keySet().forEach(edge -> out.add(edgeCode(edge, out), handle));
+        direct.edgesOnEarth().forEach(edge -> out.add(edgeCode(edge, out), handle));
     }
 
     /**
