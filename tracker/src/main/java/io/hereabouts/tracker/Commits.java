@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
  * committed. A record that was read is therefore committed after {@link #REGULAR_INTERVAL}, and a task that has
  * written something can ask for an earlier commit.
  *
- * <p>A stream thread processes nothing while it commits, and a commit can take seconds if Kafka or the machine is
- * overloaded. With only a moment between such commits, the tracker would nearly stall. There are therefore no early
- * commits during a backlog.
+ * <p>A stream thread processes nothing while it commits, and the busier the machine or Kafka is, the longer a commit
+ * takes. The next commit therefore waits four times as long as the last one took, but at most for the regular interval.
+ * In a saturated {@code up}, that saves about a fifth of the CPU time for a fix. A lone event is committed after 45 ms
+ * instead of the 100 ms of Kafka Streams, whose fixed interval would also apply while nobody waits for a commit.
  *
  * <p>One transaction covers all tasks of a stream thread, so these tasks share one instance. Confined to that thread.
  */
 final class Commits {
 
-    /** The time after which a commit is requested for any record or change, even during a backlog. */
+    /** The time after which a commit is requested for any record or change. */
     static final Duration REGULAR_INTERVAL = Duration.ofSeconds(1);
 
     /**
@@ -38,11 +39,7 @@ final class Commits {
      */
     private static final long IDLE_AFTER_MILLIS = 2_000;
 
-    /**
-     * A record belongs to a backlog if it has waited in Kafka for longer than this. The backlog has ended after the
-     * same time without such a record, because a shorter gap can be a slow fetch.
-     */
-    private static final long BACKLOG_MILLIS = 1_000;
+    private static final int PAUSE_PER_COMMIT_TIME = 4;
 
     /**
      * The punctuation that will request the next commit, and the task in which it is scheduled.
@@ -53,8 +50,8 @@ final class Commits {
 
     private final Map<ProcessingContext, Runnable> flushes = new HashMap<>();
     private @Nullable Pending pending;
-    private long backlogUntil;
-    private long regularCommitAt;
+    private long committedAt;
+    private long pauseMillis;
     private long activeAt;
 
     /**
@@ -75,34 +72,29 @@ final class Commits {
     }
 
     /**
-     * Schedules the commit of a record that a task has read, and notes whether the record belongs to a backlog.
-     *
-     * @param appendedAt when Kafka stored the record, in milliseconds since 1970-01-01T00:00Z
+     * Schedules a commit in this task, after the delay and the pause that follows the last commit. An earlier commit
+     * that is scheduled in any task takes its place.
      */
-    void recordRead(ProcessingContext task, long appendedAt) {
-        long now = task.currentSystemTimeMs();
-        if (now - appendedAt > BACKLOG_MILLIS) {
-            backlogUntil = now + BACKLOG_MILLIS;
-        }
-        scheduleWithin(task, REGULAR_INTERVAL);
-    }
-
-    /** Schedules a commit in this task, unless a commit is already scheduled within the delay in any task. */
     void scheduleWithin(ProcessingContext task, Duration delay) {
         activeAt = task.currentSystemTimeMs();
-        long due = activeAt + delay.toMillis();
-        if (pending == null) {
-            regularCommitAt = activeAt + REGULAR_INTERVAL.toMillis();
-        }
-        if (pending == null || due < pending.due()) {
+        // The absolute difference keeps a clock that is set back from prolonging the pause.
+        long millis = Math.max(delay.toMillis(), pauseMillis - Math.abs(activeAt - committedAt));
+        if (pending == null || activeAt + millis < pending.due()) {
             cancel();
-            Cancellable punctuation = task.schedule(delay, PunctuationType.WALL_CLOCK_TIME, now -> {
-                if (now >= Math.min(backlogUntil, regularCommitAt)) {
-                    task.commit();
-                }
-            });
-            pending = new Pending(task, punctuation, due);
+            Cancellable punctuation =
+                    task.schedule(Duration.ofMillis(millis), PunctuationType.WALL_CLOCK_TIME, now -> task.commit());
+            pending = new Pending(task, punctuation, activeAt + millis);
         }
+    }
+
+    /**
+     * Notes that a commit has ended.
+     *
+     * @param now in milliseconds since 1970-01-01T00:00Z
+     */
+    void onCommit(Duration took, long now) {
+        committedAt = now;
+        pauseMillis = Math.min(PAUSE_PER_COMMIT_TIME * took.toMillis(), REGULAR_INTERVAL.toMillis());
     }
 
     /**

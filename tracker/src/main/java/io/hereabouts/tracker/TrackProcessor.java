@@ -93,7 +93,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
 
     @Override
     public void process(Record<byte[], byte[]> record) {
-        commits.recordRead(context(), record.timestamp());
+        commits.scheduleWithin(context(), Commits.REGULAR_INTERVAL);
         timers.recordRead(record.timestamp());
         try {
             if (!Keys.isProbe(record.key())) {

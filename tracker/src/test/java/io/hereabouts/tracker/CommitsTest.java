@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
 import org.apache.kafka.streams.processor.api.MockProcessorContext.CapturedPunctuator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitsTest {
 
@@ -52,30 +54,19 @@ class CommitsTest {
         }
     }
 
-    @Test
-    void shouldRequestNoCommitUntilTheBacklogOfEveryTaskHasEnded() {
-        commits.recordRead(second, NOW - 5_000);
-        commits.recordRead(first, NOW - 10);
+    @ParameterizedTest
+    @CsvSource({"5, 0, 25", "100, 0, 400", "100, 150, 250", "100, 5000, 25", "100, -5000, 25", "3000, 0, 1000"})
+    void shouldPauseForFourTimesTheLastCommitButAtMostForASecond(long took, long ago, long delay) {
+        commits.onCommit(Duration.ofMillis(took), NOW - ago);
+
         commits.scheduleWithin(first, SOON);
 
-        assertThat(commitsAt(NOW + 900)).as("during a slow fetch").isFalse();
-        assertThat(commitsAt(NOW + 1_000)).isTrue();
-    }
-
-    @Test
-    void shouldCommitOnceASecondDuringALongBacklog() {
-        commits.recordRead(first, NOW - 5_000);
-        commits.scheduleWithin(first, SOON);
-        second.setCurrentSystemTimeMs(NOW + 900);
-        commits.recordRead(second, NOW - 4_000);
-
-        assertThat(commitsAt(NOW + 999)).isFalse();
-        assertThat(commitsAt(NOW + 1_000)).isTrue();
+        assertThat(scheduled()).extracting(CapturedPunctuator::getInterval).containsExactly(Duration.ofMillis(delay));
     }
 
     @Test
     void shouldBeIdleOnlyAfterTheCommitOfARecordThatChangedNothing() {
-        commits.recordRead(first, NOW);
+        commits.scheduleWithin(first, Commits.REGULAR_INTERVAL);
         assertThat(commits.isIdle(NOW + 3_000)).isFalse();
         assertThat(commitsAt(NOW + 1_000)).isTrue();
 
