@@ -2,32 +2,24 @@ package io.hereabouts.tracker;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
- * Supplies the Kafka clients for Kafka Streams, with a main consumer that fetches in batches under load, and waits in
- * long polls while the tracker is idle. Its producer flushes the caches of entities before each commit.
+ * Supplies the Kafka clients for Kafka Streams: a producer that flushes the caches of entities before each commit, and
+ * a main consumer that waits in long polls while the tracker is idle.
  *
- * <p>The settings of a consumer cannot do both. Kafka collects a batch for {@code fetch.max.wait.ms}, but then also
- * answers an idle consumer at that short interval. Likewise, {@code poll.ms} must be short for commits to be punctual,
- * and then keeps an idle stream thread busy. Thread-safe.
+ * <p>{@code poll.ms} must be short for commits to be punctual, and then keeps an idle stream thread busy. With the long
+ * polls, an idle {@code up} took 0.04 cores instead of 0.07. Thread-safe.
  */
 final class PacedClientSupplier implements KafkaClientSupplier {
-
-    static final int MAX_POLL_RECORDS = 1_000;
-
-    /** The shortest time between two fetches. A fetch costs as much CPU time as hundreds of records. */
-    private static final long FETCH_INTERVAL_NANOS = Duration.ofMillis(25).toNanos();
 
     /** The longest poll of an idle stream thread, and thus the time by which it can delay a punctuation. */
     private static final Duration IDLE_POLL = Duration.ofMillis(500);
@@ -98,31 +90,13 @@ final class PacedClientSupplier implements KafkaClientSupplier {
 
     private final class PacedConsumer extends KafkaConsumer<byte[], byte[]> {
 
-        private long nextFetchNanos = System.nanoTime();
-        private boolean hasReadWholeFetch;
-
         PacedConsumer(Map<String, Object> config) {
             super(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         }
 
         @Override
         public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            Duration left = hasReadWholeFetch ? timeout.minus(awaitNextFetch(timeout)) : timeout;
-            ConsumerRecords<byte[], byte[]> records = super.poll(isIdle() && !timeout.isZero() ? IDLE_POLL : left);
-            hasReadWholeFetch = !records.isEmpty() && records.count() < MAX_POLL_RECORDS;
-            return records;
-        }
-
-        /** Returns the time that it has waited, which is at most the timeout. */
-        private Duration awaitNextFetch(Duration timeout) {
-            long nanos = Math.max(0, Math.min(timeout.toNanos(), nextFetchNanos - System.nanoTime()));
-            try {
-                TimeUnit.NANOSECONDS.sleep(nanos);
-            } catch (InterruptedException e) {
-                throw new InterruptException(e);
-            }
-            nextFetchNanos = System.nanoTime() + FETCH_INTERVAL_NANOS;
-            return Duration.ofNanos(nanos);
+            return super.poll(isIdle() && !timeout.isZero() ? IDLE_POLL : timeout);
         }
 
         /**

@@ -109,9 +109,6 @@ final class TrackerTopology {
         // Before a task is restored, the consumer requests the changelog's offsets, and these requests wait behind a
         // fetch.
         s.put(StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);
-        s.put(
-                StreamsConfig.mainConsumerPrefix(ConsumerConfig.MAX_POLL_RECORDS_CONFIG),
-                PacedClientSupplier.MAX_POLL_RECORDS);
 
         // Nobody can read a record before its commit, and the commit sends all records that are still waiting.
         s.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), Commits.REGULAR_INTERVAL.toMillis());
