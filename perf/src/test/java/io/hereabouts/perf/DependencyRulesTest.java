@@ -99,6 +99,11 @@ class DependencyRulesTest {
             .callCodeUnitWhere(target(owner(nameMatching(".*\\.(ObjectMapper|JsonMapper|JsonFactory)")))
                     .and(target(nameMatching("<init>|builder|enable|disable|configure|register.*|set.*"))));
 
+    /** Any release of Kafka may change these packages. */
+    @ArchTest
+    static final ArchRule nobodySeesTheInternalsOfKafkaStreams =
+            noClasses().should().dependOnClassesThat().resideInAPackage("org.apache.kafka.streams..internals..");
+
     @ArchTest
     static final ArchRule overlayIsIndependentOfKafkaAndMqtt = noClasses()
             .that()
