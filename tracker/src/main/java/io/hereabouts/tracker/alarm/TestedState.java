@@ -1,13 +1,14 @@
 package io.hereabouts.tracker.alarm;
 
-import com.google.common.collect.Iterables;
 import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.schemas.state.ValuesInput;
 import io.hereabouts.tracker.message.CopiedPayload;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class TestedState {
 
     /** Returns the topic name of the newest message. The state must not be empty. */
     String newestTopic() {
-        return Iterables.getLast(values.payloads()).getTopic();
+        return last(values.payloads()).getTopic();
     }
 
     /** Returns the event time of the newest message; 0 if the state is empty. */
@@ -72,10 +73,14 @@ final class TestedState {
     @Nullable
     CopiedPayload payload() {
         if (payload == null && !isEmpty()) {
-            ByteBuffer merged = Iterables.getLast(ValuesInput.mergedPayloads(values.payloads()))
-                    .getPayload();
+            ByteBuffer merged =
+                    last(ValuesInput.mergedPayloads(values.payloads())).getPayload();
             payload = merged == null ? null : new CopiedPayload(merged);
         }
         return payload;
+    }
+
+    private static StatePayload last(List<StatePayload> payloads) {
+        return payloads.get(payloads.size() - 1);
     }
 }
