@@ -31,6 +31,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
@@ -401,7 +402,7 @@ final class PublicationReader {
     private List<UserProperty> forwardedProperties(ApplicationMessage message) {
         List<UserProperty> forwarded = new ArrayList<>(0);
         for (UserProperty property : message.properties().all()) {
-            if (reserved.contains(property.getName())) {
+            if (reserved.contains(property.getName()) || ClearedContent.isEncodedIn(property)) {
                 metrics.stripped(1);
             } else if (!property.getName().equals(names.entity())) {
                 forwarded.add(property);

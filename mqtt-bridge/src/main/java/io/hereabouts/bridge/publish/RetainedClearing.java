@@ -160,9 +160,8 @@ public final class RetainedClearing {
                 Optional.ofNullable(recent.get(key)).map(Change::place).or(() -> stored.map(this::placeOf));
         Publication placed =
                 place.map(cleared -> withPlace(publication, cleared)).orElse(publication);
-        // With a geofence of its own, the empty message would let filters probe the content outside its area.
-        boolean isSecret =
-                publication.getGeofence() != null && place.map(Place::geofence).isPresent();
+        boolean isSecret = place.filter(cleared -> isAddressedElsewhere(publication, cleared))
+                .isPresent();
         return Stream.concat(Stream.ofNullable(recentContent.asMap().remove(key)), stored.map(Content::of).stream())
                 .max(Comparator.comparingLong(Content::time))
                 .map(newest -> isSecret ? ClearedContent.UNKNOWN : newest.content())
@@ -170,6 +169,22 @@ public final class RetainedClearing {
                         .setUserProperties(content.addTo(placed.getUserProperties()))
                         .build())
                 .orElse(placed);
+    }
+
+    /**
+     * Returns whether an empty message has another geofence or location than the message that it clears. The filters
+     * of subscribers who could not receive the cleared message must not be able to test its content.
+     */
+    private boolean isAddressedElsewhere(Publication empty, Place cleared) {
+        Place own = placeOf(empty);
+        boolean hasOtherGeofence = own.geofence() != null
+                && cleared.geofence() != null
+                && !own.geofence().equals(cleared.geofence());
+        return hasOtherGeofence || (own.isShown() && !isSamePoint(own.location(), cleared.location()));
+    }
+
+    private static boolean isSamePoint(@Nullable LonLat one, @Nullable LonLat other) {
+        return one != null && other != null && one.getLon() == other.getLon() && one.getLat() == other.getLat();
     }
 
     private Publication withPlace(Publication publication, Place cleared) {

@@ -131,6 +131,21 @@ class RetainedClearingIT {
     }
 
     @Test
+    void shouldLetNoPublisherForgeOrProbeTheContentOfAClearedMessage() {
+        MqttTestClient filtered = client("admin").connect();
+        filtered.subscribe(cluster.name("warning"), AT_LEAST_ONCE, "content-filter", "payload.level > 2");
+
+        device.publish(cluster.name("warning"), AT_LEAST_ONCE, "", "$hereabouts/cleared", "");
+        retain(device, "warning", "{\"level\":3}", "location", "POINT (13.4 52.5)");
+        retain(device, "warning", "{\"level\":1}", "location", "POINT (13.4 52.5)");
+        retain(device, "warning", "", "location", "POINT (8.6 49.4)");
+
+        // A clearing from another place passes whatever the content was, and so reveals nothing about it.
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(filtered.payloads()).containsExactly("{\"level\":3}", ""));
+    }
+
+    @Test
     void shouldNotLetAClearingOvertakeAMessageOfQos2InAPersistentSession() {
         MqttTestClient gateway = client("admin").startSession(3_600);
 
