@@ -38,7 +38,7 @@ public record Values(List<StatePayload> payloads) {
     public static final int MAX_VALUE_BYTES = 4_096;
 
     /** An expression can be evaluated once for each topic name, so their number is limited too. */
-    private static final int MAX_TOPICS = 100;
+    public static final int MAX_TOPICS = 100;
 
     /** The bytes that a topic name or the time of a field takes besides its characters. */
     private static final int OVERHEAD_BYTES = 16;

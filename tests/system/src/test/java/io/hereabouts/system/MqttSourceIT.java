@@ -483,7 +483,7 @@ class MqttSourceIT {
                 """
                 publish: [{topic: 'tele/{device}/#', entity: 'plug/{device}'}]
                 silence: {plugs: {topic: 'tele/#', after: 1}}
-                alarms: {offline: {topic: 'tele/+/LWT', raise: "text == 'Offline'"}}
+                alarms: {offline: {topic: 'tele/+/LWT', test: state, raise: "text == 'Offline'"}}
                 """);
         useOwnCluster();
         EmbeddedStack stack =

@@ -347,7 +347,7 @@ final class OpenAlarms {
         return store(copy) ? copy : open;
     }
 
-    /** Adds or replaces an alarm. Returns false if nothing has changed, because the state has no room for it. */
+    /** Adds or replaces an alarm. Returns false if nothing has changed, because the state would be too large. */
     private boolean store(OpenAlarm open) {
         OpenAlarm before = byGeofence.get(open.getGeofence());
         long bytes = StateBudget.bytesOfAlarm(rule, open) - StateBudget.bytesOfAlarm(rule, before);

@@ -110,7 +110,7 @@ public final class StateAlarms {
         }
         open.test(alarm, state, isMessage ? OptionalLong.of(measuredAt(rule, state)) : OptionalLong.empty());
         // The stored time keeps the variable "time" from going back. Storing it without a change would rewrite every
-        // sleeping entity four times an hour.
+        // entity four times an hour, even those that do not publish.
         if (open.hasChanged() || (isMessage && rule.readsTime())) {
             alarms.put(
                     new AlarmTrack(rule.name(), present, open.toRecords(), List.of(), List.of(), track.getReplayed()));

@@ -40,10 +40,9 @@ import org.jspecify.annotations.Nullable;
  * The state of one entity. Publications change it through a {@link LiveTimeline}, a {@link LateTimeline} or a
  * {@link ReplayedTimeline}.
  *
- * <p>An instance is a working copy for
- * one publication or timer check: the caller changes it, and then either stores {@link #toRecord} and publishes
- * {@link #events}, or discards both. It uses no clock, but can wait for the positions of moving geofences, and for the
- * world model. Times are epoch milliseconds. Not thread-safe.
+ * <p>An instance is a working copy for one publication or timer check: the caller changes it, and then either stores
+ * {@link #toRecord} and publishes {@link #events}, or discards both. It uses no clock, but can wait for the positions
+ * of moving geofences, and for the world model. Times are epoch milliseconds. Not thread-safe.
  */
 public final class EntityTrack {
 

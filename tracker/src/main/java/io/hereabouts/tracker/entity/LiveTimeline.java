@@ -74,8 +74,8 @@ final class LiveTimeline {
         // 5. The alarms come after the location, because an alarm can depend on a visit.
         if (report.isForAlarms()) {
             liveAlarms.apply(message, isLatestFix);
-            stateAlarms.afterMessage(report);
         }
+        stateAlarms.afterMessage(report);
         late.hold(report, reservation);
         return fix == null || isLatestFix ? Outcome.APPLIED : Outcome.LATE;
     }

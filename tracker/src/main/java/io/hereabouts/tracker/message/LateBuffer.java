@@ -45,7 +45,7 @@ public final class LateBuffer {
     private final List<LateMessage> messages;
     private final StateBudget budget;
 
-    /** The message for which the budget has no room, so that it cannot wait for another working copy. */
+    /** The message that exceeds the budget, and so cannot wait for another working copy. */
     private @Nullable LateMessage excess;
 
     public LateBuffer(String entity, List<LateMessage> stored, StateBudget budget) {

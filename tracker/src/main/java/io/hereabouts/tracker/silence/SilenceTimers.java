@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.silence;
 
+import com.google.common.collect.Iterables;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.SilenceRule;
@@ -8,6 +9,7 @@ import io.hereabouts.schemas.avro.SilenceTimer;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SilenceTimers {
 
+    /** The limit for the entity's own topic names. Those of live results are kept for as long as their values. */
     private static final int MAX_TOPICS = 8;
 
     /** The age in milliseconds beyond which version 2.0.0 took a publication for replayed history. */
@@ -133,7 +137,7 @@ public final class SilenceTimers {
 
     /** Returns whether the entity has itself published live. The results of aggregates do not count. */
     public boolean hasOwnLiveMessages() {
-        return topics.stream().anyMatch(known -> !TrackerTopics.isAggregate(known.getTopic()));
+        return topics.stream().anyMatch(known -> !isResult(known));
     }
 
     /** Returns whether a topic name is among those of the entity's most recent live publications. */
@@ -164,9 +168,14 @@ public final class SilenceTimers {
     private void remember(LiveTopic heard) {
         topics.removeIf(known -> known.getTopic().equals(heard.getTopic()));
         topics.add(heard);
-        if (topics.size() > MAX_TOPICS) {
-            topics.remove(0);
+        Predicate<LiveTopic> isSameKind = known -> isResult(known) == isResult(heard);
+        if (topics.stream().filter(isSameKind).count() > (isResult(heard) ? Values.MAX_TOPICS : MAX_TOPICS)) {
+            topics.remove(Iterables.indexOf(topics, isSameKind::test));
         }
+    }
+
+    private static boolean isResult(LiveTopic known) {
+        return TrackerTopics.isAggregate(known.getTopic());
     }
 
     /**

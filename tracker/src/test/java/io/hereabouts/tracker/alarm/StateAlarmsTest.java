@@ -315,6 +315,18 @@ class StateAlarmsTest {
     }
 
     @Test
+    void shouldTakeNoResultForReplayedIfAPlaceHasManyAggregates() throws Exception {
+        for (int aggregate = 0; aggregate < 20; aggregate++) {
+            tracker.publish("van/7", values("{'bikes':0}").setTopic("$hereabouts/aggregates/" + aggregate + "/mitte"));
+        }
+
+        tracker.useRules(
+                "alarms: {few: {topic: '$hereabouts/aggregates/0/+', test: state, raise: 'payload.bikes < 5'}}");
+
+        assertThat(after(ofSeconds(1))).containsExactly("raised");
+    }
+
+    @Test
     void shouldReportAMisspelledFieldButNotEntitiesThatLackTheField() throws Exception {
         useAlarm("raise: 'payload.speed > 50'");
 
