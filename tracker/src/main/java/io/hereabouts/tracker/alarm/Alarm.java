@@ -3,6 +3,7 @@ package io.hereabouts.tracker.alarm;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.RecentFailures;
 import java.util.Map;
 import java.util.Optional;
@@ -83,9 +84,14 @@ public final class Alarm {
         };
     }
 
-    /** Returns whether a message removes a value that {@code raise} reads, and so does not satisfy {@code raise}. */
-    boolean losesValueBy(AlarmCondition.Input message, Map<String, String> geofence) {
-        return message.removesValueOf(rule.raise()) && message.test(rule.raise(), geofence) != Verdict.TRUE;
+    /**
+     * Returns whether a message removes a value that {@code raise} needs. A value is not needed if the remaining values
+     * satisfy {@code raise}, as {@code a} can do in {@code payload.a > 8 || payload.b > 8}.
+     */
+    boolean losesValueBy(MessageContent message, Map<String, String> geofence) {
+        return message.input().removesValueOf(rule.raise())
+                && message.input().test(rule.raise(), geofence) != Verdict.TRUE
+                && message.mergedInput().test(rule.raise(), geofence) != Verdict.TRUE;
     }
 
     /**

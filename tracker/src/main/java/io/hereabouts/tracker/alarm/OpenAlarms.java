@@ -102,7 +102,7 @@ final class OpenAlarms {
     private boolean test(Alarm alarm, MessageContent message, AlarmTopics topics, Scope scope) {
         OpenAlarm open = byGeofence.get(scope.visit().getGeofence());
         boolean isRaised = open != null && open.getPending() == null;
-        boolean hasNoValue = alarm.losesValueBy(message.input(), scope.properties());
+        boolean hasNoValue = alarm.losesValueBy(message, scope.properties());
         List<Integer> holders = open == null || (alarm.clearsFromAnyTopic(isRaised) && !hasNoValue)
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());

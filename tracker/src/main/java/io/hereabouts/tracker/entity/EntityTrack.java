@@ -128,7 +128,8 @@ public final class EntityTrack {
     public Outcome apply(Report report, Uptime uptime) {
         changed = true;
         live.fireTimersBefore(report, uptime);
-        MessageContent message = new MessageContent(report, where::properties);
+        MessageContent message =
+                new MessageContent(report, where::properties, report.isLive() ? values::live : values::replayed);
         if (report.isWill()) {
             live.applyWill(message);
             return Outcome.APPLIED;

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.schemas.avro.LateMessage;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LateAlarms;
 import io.hereabouts.tracker.alarm.Whereabouts;
@@ -75,7 +76,7 @@ final class LateTimeline {
     private void applyBuffer() {
         changed = true;
         buffer.drain(report -> {
-            MessageContent message = new MessageContent(report, where::properties);
+            MessageContent message = new MessageContent(report, where::properties, () -> Values.NONE);
             int firstEvent = events.size();
             if (report.fix() != null) {
                 fixes.applyLate(report.fix(), report.topic());

@@ -1,7 +1,9 @@
 package io.hereabouts.tracker.message;
 
-import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.expression.AlarmCondition;
+import io.hereabouts.schemas.state.Values;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +13,19 @@ public final class MessageContent {
 
     private final Report report;
     private final Supplier<Map<String, String>> entityProperties;
+    private final Supplier<Values> values;
     private AlarmCondition.@Nullable Input input;
+    private AlarmCondition.@Nullable Input merged;
     private @Nullable CopiedPayload payload;
 
-    /** Creates the content of a publication, whose entity has the supplied properties in the world model. */
-    public MessageContent(Report report, Supplier<Map<String, String>> entityProperties) {
+    /**
+     * Creates the content of a publication.
+     *
+     * @param entityProperties supplies the properties of its entity in the world model
+     * @param values supplies the values of its entity after the publication, as far as they are known
+     */
+    public MessageContent(Report report, Supplier<Map<String, String>> entityProperties, Supplier<Values> values) {
+        this.values = values;
         this.report = report;
         this.entityProperties = entityProperties;
     }
@@ -26,16 +36,28 @@ public final class MessageContent {
 
     public AlarmCondition.Input input() {
         if (input == null) {
-            Publication message = report.publication();
-            input = new AlarmCondition.Input(
-                    message.getTopic(),
-                    report.entity(),
-                    message.getUserProperties(),
-                    message.getPayload(),
-                    report.reading().time(),
-                    entityProperties);
+            input = inputWith(report.publication().getPayload());
         }
         return input;
+    }
+
+    /** Returns the message together with the fields that earlier messages on its topic name have set. */
+    public AlarmCondition.Input mergedInput() {
+        if (merged == null) {
+            StatePayload stored = values.get().on(report.topic());
+            merged = stored == null || stored.getPayload() == null ? input() : inputWith(stored.getPayload());
+        }
+        return merged;
+    }
+
+    private AlarmCondition.Input inputWith(ByteBuffer content) {
+        return new AlarmCondition.Input(
+                report.topic(),
+                report.entity(),
+                report.publication().getUserProperties(),
+                content,
+                report.reading().time(),
+                entityProperties);
     }
 
     /** Returns whether alarms have not tested this message, because it is too large for so many tests. */

@@ -173,6 +173,15 @@ class AlarmsTest {
     }
 
     @Test
+    void shouldStayRaisedIfTheRemainingValuesSatisfyTheCondition() throws Exception {
+        tracker.useRules("alarms: {fast: {raise: 'payload.speed > 50 || payload.rpm > 5000'}}");
+
+        assertThat(send(speed(60), tracker.message("fleet/7", "{\"rpm\":null}")))
+                .containsExactly("raised 60");
+        assertThat(send(tracker.message("fleet/7", "{\"speed\":null}"))).containsExactly("cleared no-value null");
+    }
+
+    @Test
     void shouldStayRaisedIfOnlyAnotherSensorLosesItsValue() throws Exception {
         assertThat(send(speed(60), tracker.message("fleet/7/trailer", "{\"speed\":null}")))
                 .containsExactly("raised 60");
