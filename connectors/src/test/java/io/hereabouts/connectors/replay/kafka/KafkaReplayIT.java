@@ -297,7 +297,7 @@ class KafkaReplayIT {
                             Map.entry("A", "{\"wert\":12.5}"),
                             Map.entry("B", "{\"wert\":-0.25}"),
                             Map.entry("C", "{\"wert\":\"viel\"}"),
-                            Map.entry("D", "{}"));
+                            Map.entry("D", "{\"wert\":null}"));
         }
         String file = "\"" + messy + "\"";
         assertThat(Files.readAllLines(rejects))
