@@ -17,6 +17,7 @@ import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
+import dev.cel.common.types.OpaqueType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.values.NullValue;
 import dev.cel.extensions.CelExtensions;
@@ -246,6 +247,12 @@ final class Language {
                         "lookup",
                         List.of(List.class, String.class, Object.class),
                         arguments -> lookup((List<?>) arguments[0], (String) arguments[1], arguments[2])));
+        // If only the overload for maps matches, the checker infers from payload['speed'] > 50 that the value is an
+        // integer, and the comparison fails for a JSON number. With this second match, the type of the value is dyn.
+        cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                "_[_]",
+                CelOverloadDecl.newGlobalOverload(
+                        "index_json", SimpleType.DYN, OpaqueType.create("json"), SimpleType.DYN)));
         ARITHMETIC.forEach((operator, function) -> cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                         operator,
                         CelOverloadDecl.newGlobalOverload(

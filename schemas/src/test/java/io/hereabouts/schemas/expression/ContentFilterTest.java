@@ -67,6 +67,9 @@ class ContentFilterTest {
         payload.speed * 2 > 100 && 100 - payload.speed == 43 && payload.speed % 2 == 1; TRUE
         payload.speed / 2 == 28.5 && payload.speed in [56, 57] && 7 / 2 == 3; TRUE
         payload.speed > 60; FALSE
+        payload['speed'] > 50 && payload['speed'] * 2 == 114; TRUE
+        payload['speed'] > 60; FALSE
+        payload['speed'] > '50'; FAILED
         payload.speed == '57'; FALSE
         payload.speed > '50'; FAILED
         payload.speed > 50 && payload.height > 2; FAILED
