@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream thread processes nothing while it commits, and the busier the machine or Kafka is, the longer a commit
  * takes. The next commit therefore waits four times as long as the last one took, but at most for the regular interval.
- * In a saturated {@code up}, that saves about a fifth of the CPU time for a fix. A lone event is committed after 45 ms
- * instead of the 100 ms of Kafka Streams, whose fixed interval would also apply while nobody waits for a commit.
+ * A lone event is committed after 45 ms instead of the 100 ms of Kafka Streams, whose fixed interval would also apply
+ * while nobody waits for a commit.
  *
  * <p>One transaction covers all tasks of a stream thread, so these tasks share one instance. Confined to that thread.
  */
