@@ -186,8 +186,9 @@ final class Detector {
     }
 
     /**
-     * Ends the visits of a forgotten entity, and adds its exits to {@code out}. The track is emptied and not removed,
-     * because it must replace the track in the stored pages.
+     * Ends the visits of a forgotten entity, and adds its exits to {@code out}. As in the tracker, a replayed visit
+     * ends without an exit. The track is emptied and not removed, because it must replace the track in the stored
+     * pages.
      *
      * @param offset the offset of the request in the deliveries
      */
@@ -195,9 +196,10 @@ final class Detector {
         Track before = stateOf(entity);
         // In place of an unknown topic name, any name will do that the subscription matches.
         String topic = before.topic.isEmpty() ? group.topicFilter.value().replaceAll("[+#]", "_") : before.topic;
+        boolean isReported = !entity.startsWith(Events.REPLAYED) && topic.length() <= Gone.MAX_TOPIC_LENGTH;
         for (Visit<Fence> visit : before.visits) {
             Fence fence = visit.fence();
-            if (!fence.removed && fence.detects(Event.EXIT) && topic.length() <= Gone.MAX_TOPIC_LENGTH) {
+            if (isReported && !fence.removed && fence.detects(Event.EXIT)) {
                 out.add(new Detected(fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic)));
             }
         }
@@ -281,6 +283,7 @@ final class Detector {
         if (track == null) {
             track = new Track(this, thing, last, List.of(), "");
             outside.put(thing, track);
+            group.index.add(track);
         } else {
             account(-track.bytes());
         }
@@ -330,6 +333,7 @@ final class Detector {
 
     private void release(Track track) {
         group.setFollowed(track, false);
+        group.index.remove(track);
         account(-track.bytes());
     }
 

@@ -43,6 +43,7 @@ final class DetectorGroup {
     }
 
     final TopicFilter topicFilter;
+    final ThingIndex index;
     final SharedFixes fixes;
 
     /** All detectors, the oldest first. */
@@ -66,9 +67,10 @@ final class DetectorGroup {
      *
      * @param memory receives each change in the memory of the shared fixes, in bytes
      */
-    DetectorGroup(TopicFilter topicFilter, LongConsumer memory) {
+    DetectorGroup(TopicFilter topicFilter, ThingIndex index, LongConsumer memory) {
         this.topicFilter = topicFilter;
-        this.fixes = new SharedFixes(memory);
+        this.index = index;
+        this.fixes = new SharedFixes(index, memory);
     }
 
     void add(Fence fence) {
@@ -138,20 +140,6 @@ final class DetectorGroup {
                 (detector, near) -> each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared)));
         if (shared != null) {
             fixes.put(fix.thing(), shared, routed);
-        }
-    }
-
-    /**
-     * Calls {@code each} for every detector that follows a forgotten entity, and deletes the group's fixes of these
-     * entities if {@code isForAll}.
-     */
-    void forget(ForgottenEntities entities, boolean isForAll, BiConsumer<Detector, String> each) {
-        for (String entity : entities.among(followers.keySet())) {
-            List.copyOf(Objects.requireNonNull(followers.get(entity)))
-                    .forEach(detector -> each.accept(detector, entity));
-        }
-        if (isForAll) {
-            fixes.remove(entities);
         }
     }
 

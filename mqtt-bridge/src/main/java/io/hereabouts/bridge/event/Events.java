@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +38,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
     /** The limit on the memory for the event state of all sessions. */
     public static final long MAX_BYTES = HeapPlan.EVENT_STATE.bytes();
 
+    /** The prefix of the name under which the replayed fixes of a thing are tracked. */
+    static final String REPLAYED = "\1";
+
     /**
      * The event state of a session in the form that is stored in Kafka.
      *
@@ -56,7 +58,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
     private final TopicTree<DetectorGroup> byFilter = new TopicTree<>();
-    private final Set<DetectorGroup> groups = new LinkedHashSet<>();
+    private final ThingIndex index = new ThingIndex();
     private final EdgeMetrics metrics;
     private final long maxBytes;
     private final Function<String, @Nullable String> userOf;
@@ -88,10 +90,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
         log.detectors
                 .computeIfAbsent(subscription.topicFilter(), filter -> {
                     DetectorGroup group =
-                            byFilter.computeIfAbsent(filter, () -> new DetectorGroup(filter, this::account));
+                            byFilter.computeIfAbsent(filter, () -> new DetectorGroup(filter, index, this::account));
                     Detector detector = new Detector(log, group, this::account);
                     group.detectors.add(detector);
-                    groups.add(group);
                     return detector;
                 })
                 .put(subscription, area);
@@ -109,9 +110,8 @@ public final class Events implements SubscriptionTable.DetectionListener {
         log.forget(detector);
         detector.close();
         if (detector.group.detectors.isEmpty()) {
-            account(-detector.group.fixes.bytes());
+            detector.group.fixes.clear();
             byFilter.remove(filter);
-            groups.remove(detector.group);
         }
         if (log.detectors.remove(filter, detector) && log.detectors.isEmpty()) {
             byClient.remove(subscription.client());
@@ -162,8 +162,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
     }
 
     /**
-     * Ends the live visits of forgotten entities, and returns their exits. Their next fix inside is an enter. One entity
-     * costs two lookups for each distinct topic filter, and a prefix costs a test of each tracked thing.
+     * Deletes the fixes and visits of forgotten entities, and returns the exits of their live visits. Their next fix
+     * inside is an enter, whatever its time. The cost is proportional to the sessions and topic filters that know these
+     * entities. A prefix also costs a test of each distinct thing.
      *
      * @param offset the offset of the request in the deliveries
      * @param isForAll whether the request is meant for all sessions that are not catching up
@@ -171,12 +172,12 @@ public final class Events implements SubscriptionTable.DetectionListener {
      */
     public List<Detected> forget(ForgottenEntities entities, long offset, boolean isForAll, Predicate<String> isNew) {
         List<Detected> exits = new ArrayList<>();
-        for (DetectorGroup group : groups) {
-            group.forget(entities, isForAll, (detector, entity) -> {
-                if (isNew.test(detector.log.client)) {
-                    detector.forget(entity, offset, exits);
-                }
-            });
+        for (ThingIndex.State state : entities.statesIn(index)) {
+            if (state instanceof Track track && isNew.test(track.detector.log.client)) {
+                track.detector.forget(track.thing, offset, exits);
+            } else if (state instanceof SharedFixes.Entry shared && isForAll) {
+                shared.remove();
+            }
         }
         exits.forEach(each -> metrics.event(each.event()));
         return exits;
@@ -188,7 +189,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
      */
     private static Fix ofReplayedThing(Fix fix) {
         return new Fix(
-                "\1" + fix.thing(),
+                REPLAYED + fix.thing(),
                 fix.location(),
                 fix.accuracy(),
                 fix.time(),

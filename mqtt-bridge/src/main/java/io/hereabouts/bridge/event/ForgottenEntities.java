@@ -4,28 +4,41 @@ import io.hereabouts.schemas.kafka.Partitions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The entities that one request to forget selects. */
-public interface ForgottenEntities {
+/** The entities that one request to forget selects, with their replayed trips. Immutable. */
+public final class ForgottenEntities {
 
-    /** Returns the selected entities among some moving things, as a copy. */
-    List<String> among(Set<String> things);
+    /** Returns the ids of the entities, given the names of all moving things. */
+    private final Function<Set<String>, Stream<String>> ids;
 
-    static ForgottenEntities only(String entity) {
-        return things -> things.contains(entity) ? List.of(entity) : List.of();
+    private ForgottenEntities(Function<Set<String>, Stream<String>> ids) {
+        this.ids = ids;
+    }
+
+    public static ForgottenEntities only(String entity) {
+        return new ForgottenEntities(things -> Stream.of(entity));
     }
 
     /**
      * Selects the entities of one partition of {@code publications} whose ids have a prefix. Each partition has its own
      * copy of such a request, and only that copy is in order with the fixes of these entities.
      */
-    static ForgottenEntities withPrefix(String prefix, int partition, int partitions) {
-        // The names of publishers and of replayed things begin with a control character.
-        return things -> things.stream()
-                .filter(thing -> thing.startsWith(prefix) && !Character.isISOControl(thing.charAt(0)))
-                .filter(thing ->
-                        Partitions.partitionOf(thing.getBytes(StandardCharsets.UTF_8), partitions) == partition)
+    public static ForgottenEntities withPrefix(String prefix, int partition, int partitions) {
+        // The names of publishers begin with a control character.
+        return new ForgottenEntities(things -> things.stream()
+                .map(thing -> thing.startsWith(Events.REPLAYED) ? thing.substring(Events.REPLAYED.length()) : thing)
+                .filter(id -> id.startsWith(prefix) && !Character.isISOControl(id.charAt(0)))
+                .filter(id -> Partitions.partitionOf(id.getBytes(StandardCharsets.UTF_8), partitions) == partition)
                 .sorted()
+                .distinct());
+    }
+
+    List<ThingIndex.State> statesIn(ThingIndex index) {
+        return ids.apply(index.things())
+                .flatMap(id -> Stream.of(id, Events.REPLAYED + id))
+                .flatMap(thing -> index.statesOf(thing).stream())
                 .toList();
     }
 }

@@ -4,7 +4,6 @@ import io.hereabouts.model.event.LastFix;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedFixes {
 
-    private static final int ENTRY_BYTES = 160;
+    private static final int ENTRY_BYTES = 208;
     private static final int HANDLE_BYTES = 20;
 
     /**
      * The last fix of one moving thing. The entries form a doubly linked list from oldest to newest, because Java 17
      * cannot iterate a {@code LinkedHashMap} backwards.
      */
-    static final class Entry {
-        final String thing;
-        LastFix last = LastFix.NONE;
+    final class Entry extends ThingIndex.State {
 
         /** The handles of the neighborhoods and regions that the delivery of this fix has matched. */
         List<Long> handles = List.of();
@@ -35,7 +32,13 @@ final class SharedFixes {
         private Entry newer = this;
 
         private Entry(String thing) {
-            this.thing = thing;
+            super(thing, LastFix.NONE);
+        }
+
+        void remove() {
+            byThing.remove(thing);
+            index.remove(this);
+            unlink(this);
         }
 
         private long bytes() {
@@ -48,6 +51,7 @@ final class SharedFixes {
     /** A dummy entry that closes the linked list to a ring. It follows the newest entry, and precedes the oldest. */
     private final Entry sentinel = new Entry("");
 
+    private final ThingIndex index;
     private final LongConsumer memory;
     private long lastNumber;
     private long bytes;
@@ -57,7 +61,8 @@ final class SharedFixes {
      *
      * @param memory receives each change of {@link #bytes}
      */
-    SharedFixes(LongConsumer memory) {
+    SharedFixes(ThingIndex index, LongConsumer memory) {
+        this.index = index;
         this.memory = memory;
     }
 
@@ -76,6 +81,7 @@ final class SharedFixes {
         if (entry == null) {
             entry = new Entry(thing);
             byThing.put(thing, entry);
+            index.add(entry);
         } else {
             unlink(entry);
         }
@@ -103,12 +109,13 @@ final class SharedFixes {
 
     /** Removes the oldest entry, which must exist. */
     void evict() {
-        byThing.remove(sentinel.newer.thing);
-        unlink(sentinel.newer);
+        sentinel.newer.remove();
     }
 
-    void remove(ForgottenEntities entities) {
-        entities.among(byThing.keySet()).forEach(entity -> unlink(Objects.requireNonNull(byThing.remove(entity))));
+    void clear() {
+        while (!byThing.isEmpty()) {
+            evict();
+        }
     }
 
     private void unlink(Entry entry) {

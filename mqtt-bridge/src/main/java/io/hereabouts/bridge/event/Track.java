@@ -6,26 +6,19 @@ import java.util.List;
 
 /**
  * The state that one {@link Detector} keeps for one moving thing: its last fix, and the fences that it is inside.
- * Confined to the edge loop.
+ * Unless the track is {@link #followed}, the detector's group may have a newer fix. Confined to the edge loop.
  */
-final class Track {
+final class Track extends ThingIndex.State {
 
     /**
      * The estimated memory of a track in bytes, including its map entries and its stored form, but without its
      * names and the visits.
      */
-    private static final int BYTES = 220;
+    private static final int BYTES = 228;
 
     private static final int VISIT_BYTES = 32;
 
     final Detector detector;
-    final String thing;
-
-    /**
-     * The thing's last fix that the detector has processed. Unless the track is {@link #followed}, the detector's group
-     * may have a newer fix.
-     */
-    LastFix last;
 
     /** One visit for each fence that the thing is inside. The list is immutable, so that tracks can share it. */
     List<Visit<Fence>> visits;
@@ -37,10 +30,9 @@ final class Track {
     boolean followed;
 
     Track(Detector detector, String thing, LastFix last, List<Visit<Fence>> visits, String topic) {
+        super(thing, last);
         this.topic = topic;
         this.detector = detector;
-        this.thing = thing;
-        this.last = last;
         this.visits = visits;
     }
 

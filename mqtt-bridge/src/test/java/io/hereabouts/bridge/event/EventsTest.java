@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -260,8 +261,39 @@ class EventsTest {
         assertThat(forget(ForgottenEntities.only("bus"))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 200", "true, 0", "true, 200"})
+    void shouldRepeatTheEventsOfAReplayAfterItsEntityIsForgotten(boolean byPrefix, int end) {
+        fence("a", 0, 100, "enter,exit");
+        replayed(0, -60);
+        replayed(end, -30);
+
+        assertThat(forget(byPrefix ? ForgottenEntities.withPrefix("b", 0, 1) : ForgottenEntities.only("bus")))
+                .isEmpty();
+
+        assertThat(replayed(0, -60)).containsExactly("enter a");
+    }
+
     @Test
-    void shouldForgetByPrefixOnlyTheLiveEntitiesOfOnePartition() {
+    void shouldForgetAnEntityInEachSessionThatStillKnowsIt() {
+        Subscription model = fence("a", 0, 100, "exit");
+        List<Subscription> others = Stream.of("t", "+", "t/#", "+/#")
+                .map(filter -> new Subscription(
+                        "d" + filter, TopicFilter.parse(filter), ShareName.NONE, model.constraint(), model.options()))
+                .toList();
+        others.forEach(table::put);
+        fix(0, 0);
+        Stream.of(model, others.get(0), others.get(2)).forEach(events::removed);
+
+        assertThat(forget(ForgottenEntities.only("bus"))).hasSize(2);
+
+        Stream.of(others.get(1), others.get(3)).forEach(events::removed);
+        assertThat(forget(ForgottenEntities.only("bus"))).isEmpty();
+        assertThat(events.bytes()).isZero();
+    }
+
+    @Test
+    void shouldForgetByPrefixOnlyTheEntitiesOfOnePartition() {
         fence("a", 0, 100, "exit");
         List<String> buses = IntStream.range(0, 10).mapToObj(i -> "bus/" + i).toList();
         buses.forEach(bus -> fix(bus, at(0, 0), 0, 0));
