@@ -6,7 +6,6 @@ import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.ReplayedTrip;
-import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
@@ -154,19 +153,13 @@ public final class EntityTrack {
     }
 
     /**
-     * Clears all alarms, and ends the live visits at the last fix, because the entity no longer exists. The caller must
+     * Clears all alarms, and ends the live visits, because the entity no longer exists. The caller must
      * publish the events, and delete the state.
      */
     public void remove() {
         late.endUploadEarly();
         alarms.removeTopics(topic -> true);
-        StateFix last = where.live().fix();
-        if (last != null) {
-            GeofenceVisits visits = GeofenceVisits.live(where.entity(), owner, last.getTime(), events, budget);
-            for (CollectionTrack track : where.live().tracks()) {
-                var unused = visits.exitRemoved(track, geofence -> true, last);
-            }
-        }
+        where.live().exitAll();
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */

@@ -303,7 +303,7 @@ public final class GeofenceVisits {
      * @param isRemoved tests the entity id of a geofence
      * @param latest the entity's latest fix on any topic name
      */
-    public CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
+    CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
         return exit(track, isRemoved, latest, TrackerEvent.REMOVED);
     }
 

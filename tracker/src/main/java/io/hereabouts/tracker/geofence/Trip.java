@@ -83,6 +83,14 @@ public final class Trip {
         }
     }
 
+    /** Ends all visits at the present time, because the entity no longer exists. */
+    public void exitAll() {
+        StateFix last = fix;
+        if (last != null) {
+            tracks.replaceAll(track -> visits.exitRemoved(track, id -> true, last));
+        }
+    }
+
     /** Returns whether a track belongs to a collection with moving geofences that no longer follows this trip. */
     private boolean hasLeftMoving(CollectionTrack track) {
         MovingGeofences moving = rules.moving().collection(track.getCollection());

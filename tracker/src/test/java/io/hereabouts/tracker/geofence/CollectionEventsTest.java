@@ -16,6 +16,7 @@ import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -111,11 +112,13 @@ class CollectionEventsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"by id", "by prefix", "expired"})
-    void shouldEndTheVisitOfAForgottenEntityAtItsLastFix(String how) throws Exception {
+    void shouldEndTheVisitOfAForgottenEntityWhenItIsDeleted(String how) throws Exception {
         drive(13.4, 52.5);
         drive(13.4, 52.5);
         tracker.events();
 
+        Instant due = Instant.ofEpochMilli(tracker.now())
+                .plus(how.equals("expired") ? TrackerDriver.RETENTION : Duration.ofHours(1));
         if (how.equals("expired")) {
             tracker.pass(TrackerDriver.RETENTION.plusDays(1));
         } else {
@@ -128,7 +131,8 @@ class CollectionEventsTest {
         assertThat(payload(exit).path("reason").asText()).isEqualTo("removed");
         assertThat(payload(exit).has("erased")).isFalse();
         assertThat(payload(exit).path("since").asText()).isEqualTo("2026-05-04T10:01:00Z");
-        assertThat(payload(exit).path("time").asText()).isEqualTo("2026-05-04T10:02:00Z");
+        assertThat(Instant.parse(payload(exit).path("time").asText()))
+                .isBetween(due, Instant.ofEpochMilli(tracker.now()));
         assertThat(records.stream().skip(1).map(Publication::getTopic))
                 .as("the recorder reads a request to forget by itself, but must be told of an expiry")
                 .isEqualTo(how.equals("expired") ? List.of(TrackerTopics.FORGET) : List.of());
