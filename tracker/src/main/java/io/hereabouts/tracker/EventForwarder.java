@@ -118,7 +118,7 @@ final class EventForwarder implements TopicFollower.Task {
             Publication event =
                     Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class);
             // The other records are meant only for the recorder.
-            if (TrackerTopics.isPublished(event.getTopic())) {
+            if (TrackerTopics.isPublished(event.getTopic()) || TrackerTopics.isExpiry(event)) {
                 to.send(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), event);
             }
         } catch (UndecodableException | IllegalArgumentException e) {

@@ -82,9 +82,9 @@ final class TaskOutput {
         forward(TrackerTopology.EVENTS, key, Framing.encode(copy), task);
     }
 
-    /** Notifies the recorder that the state of an entity has expired. */
+    /** Notifies the recorder and the edges that the state of an entity has expired. */
     void expiry(String entity, long time) {
-        Publication expiry = PublicationSink.command("", TrackerTopics.FORGET, "")
+        Publication expiry = PublicationSink.command(TrackerTopics.EXPIRY_PUBLISHER, TrackerTopics.FORGET, "")
                 .setEventTime(time)
                 .build();
         forward(TrackerTopology.EVENTS, entity, Framing.encode(expiry), new RecordHeaders());

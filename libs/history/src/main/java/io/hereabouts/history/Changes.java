@@ -127,9 +127,12 @@ final class Changes {
         return hasFix ? ~hash : hash;
     }
 
-    private static Change removal(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)
+    private static @Nullable Change removal(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)
             throws UndecodableException {
         Publication request = Framing.decode(record.value(), Publication.class);
+        if (!isFromTracker && TrackerTopics.isExpiry(request)) {
+            return null;
+        }
         boolean isPrefix = Keys.isForgetPrefix(record.key());
         return new Change.Removal(
                 new EntityPattern(isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record), isPrefix),

@@ -842,12 +842,18 @@ abstract class HistoryContract {
 
     @Test
     void shouldNotReviveTheAlertsOfAnExpiredEntityThatReturns() throws Exception {
-        new Partition().add(day(31), VAN, fix("fleet/7", day(31), 1, "1")).recordWith(FLEET);
         // The tracker lags, so the van has returned before the expiry is in Kafka.
+        Publication expiry = Publication.newBuilder(fix(TrackerTopics.FORGET, day(30), 0, ""))
+                .setPublisher(TrackerTopics.EXPIRY_PUBLISHER)
+                .build();
+        new Partition()
+                .add(day(31), VAN, fix("fleet/7", day(31), 1, "1"))
+                .add(day(31).plusSeconds(1), VAN, expiry)
+                .recordWith(FLEET);
         new Partition()
                 .add(NOON, VAN, alert("raised", "hot", NOON))
                 .add(NOON, VAN, alert("silent", "lost", NOON))
-                .add(day(31).plusSeconds(1), VAN, fix(TrackerTopics.FORGET, day(30), 0, ""))
+                .add(day(31).plusSeconds(1), VAN, expiry)
                 .recordWith(ALL_EVENTS);
 
         EntityState van = requireNonNull(stateAt(day(31).plusSeconds(2)).get(VAN));

@@ -84,7 +84,9 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
             return null;
         }
         if (message.hasEntity()) {
-            return ForgottenEntities.only(message.key());
+            return TrackerTopics.isExpiry(request)
+                    ? ForgottenEntities.expired(message.key(), request.getEventTime())
+                    : ForgottenEntities.only(message.key());
         }
         String prefix =
                 StandardCharsets.UTF_8.decode(request.getPayload().duplicate()).toString();

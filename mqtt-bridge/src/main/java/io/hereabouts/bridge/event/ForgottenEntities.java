@@ -13,12 +13,26 @@ public final class ForgottenEntities {
     /** Returns the ids of the entities, given the names of all moving things. */
     private final Function<Set<String>, Stream<String>> ids;
 
-    private ForgottenEntities(Function<Set<String>, Stream<String>> ids) {
+    /** The time of the newest fix that is forgotten. */
+    private final long until;
+
+    private ForgottenEntities(Function<Set<String>, Stream<String>> ids, long until) {
+        this.until = until;
         this.ids = ids;
     }
 
     public static ForgottenEntities only(String entity) {
-        return new ForgottenEntities(things -> Stream.of(entity));
+        return expired(entity, Long.MAX_VALUE);
+    }
+
+    /**
+     * Selects an entity unless it has a fix after its expiry. A tracker that lags can report an expiry after the entity
+     * has returned.
+     *
+     * @param time the time of the expiry, in milliseconds since 1970
+     */
+    public static ForgottenEntities expired(String entity, long time) {
+        return new ForgottenEntities(things -> Stream.of(entity), time);
     }
 
     /**
@@ -27,18 +41,23 @@ public final class ForgottenEntities {
      */
     public static ForgottenEntities withPrefix(String prefix, int partition, int partitions) {
         // The names of publishers begin with a control character.
-        return new ForgottenEntities(things -> things.stream()
-                .map(thing -> thing.startsWith(Events.REPLAYED) ? thing.substring(Events.REPLAYED.length()) : thing)
-                .filter(id -> id.startsWith(prefix) && !Character.isISOControl(id.charAt(0)))
-                .filter(id -> Partitions.partitionOf(id.getBytes(StandardCharsets.UTF_8), partitions) == partition)
-                .sorted()
-                .distinct());
+        return new ForgottenEntities(
+                things -> things.stream()
+                        .map(thing ->
+                                thing.startsWith(Events.REPLAYED) ? thing.substring(Events.REPLAYED.length()) : thing)
+                        .filter(id -> id.startsWith(prefix) && !Character.isISOControl(id.charAt(0)))
+                        .filter(id ->
+                                Partitions.partitionOf(id.getBytes(StandardCharsets.UTF_8), partitions) == partition)
+                        .sorted()
+                        .distinct(),
+                Long.MAX_VALUE);
     }
 
     List<ThingIndex.State> statesIn(ThingIndex index) {
         return ids.apply(index.things())
                 .flatMap(id -> Stream.of(id, Events.REPLAYED + id))
                 .flatMap(thing -> index.statesOf(thing).stream())
+                .filter(state -> state.last.time() <= until)
                 .toList();
     }
 }

@@ -275,6 +275,15 @@ class EventsTest {
     }
 
     @Test
+    void shouldIgnoreAnExpiryFromBeforeTheLastFix() {
+        fence("a", 0, 100, "exit");
+        fix(0, 10);
+
+        assertThat(forget(ForgottenEntities.expired("bus", millis(9)))).isEmpty();
+        assertThat(forget(ForgottenEntities.expired("bus", millis(11)))).containsExactly("exit a bus t");
+    }
+
+    @Test
     void shouldForgetAnEntityInEachSessionThatStillKnowsIt() {
         Subscription model = fence("a", 0, 100, "exit");
         List<Subscription> others = Stream.of("t", "+", "t/#", "+/#")

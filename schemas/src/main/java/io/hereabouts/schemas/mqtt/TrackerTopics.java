@@ -1,6 +1,7 @@
 package io.hereabouts.schemas.mqtt;
 
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.schemas.avro.Publication;
 
 /**
  * The MQTT topic names that have a special meaning for the tracker. No client, replay or source can publish to a name
@@ -13,10 +14,16 @@ public final class TrackerTopics {
 
     /**
      * The topic name of a publication that makes the tracker delete the state of the entity in the Kafka key. With the
-     * key {@code Keys.forgetPrefix()}, the publication applies to all entities whose id begins with its payload. In
-     * the Kafka topic {@code events}, the publication tells the recorder that an entity has expired at the event time.
+     * key {@code Keys.forgetPrefix()}, the publication applies to all entities whose id begins with its payload.
      */
     public static final String FORGET = "$hereabouts/forget";
+
+    /**
+     * The publisher of a {@link #FORGET} by which a tracker reports that an entity has expired at the event time. The
+     * recorder reads the report from {@code events}, and edges get it through {@code publications}. There it can follow
+     * the return of the entity, so trackers and the recorder must ignore it.
+     */
+    public static final String EXPIRY_PUBLISHER = "$hereabouts/expiry";
 
     /**
      * The topic name of a request like {@link #FORGET} that also erases the recorded history. The tracker passes the
@@ -62,6 +69,12 @@ public final class TrackerTopics {
     /** Returns whether a topic name is {@link #FORGET} or {@link #ERASE}. */
     public static boolean forgets(String topic) {
         return topic.equals(FORGET) || topic.equals(ERASE);
+    }
+
+    /** Returns whether a publication reports the expiry of an entity; see {@link #EXPIRY_PUBLISHER}. */
+    public static boolean isExpiry(Publication publication) {
+        return publication.getTopic().equals(FORGET)
+                && publication.getPublisher().equals(EXPIRY_PUBLISHER);
     }
 
     public static boolean isAggregate(String topic) {

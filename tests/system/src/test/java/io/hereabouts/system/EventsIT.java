@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Iterables;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -245,6 +247,26 @@ class EventsIT {
             next(office, "enter 1");
         }
         assertGone(next(ofTrams, "exit 1"), entity);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReportTheExitOfAnEntityThatTheTrackerHasExpired(@TempDir Path directory) throws Exception {
+        try (Cluster cluster = new Cluster(directory, 1)) {
+            // The tracker's clock runs only while an edge advertises its HTTP server.
+            EmbeddedStack forgetful =
+                    cluster.startServedStack(List.of(), "tracker.retention=1s").stack();
+            MqttTestClient office = cluster.add(MqttTestClient.connected(forgetful.mqttPort(), "office"));
+            subscribe(office, 1);
+            forgetful.startTracker(cluster.meters);
+
+            drive(office, 1);
+            next(office, "enter 1");
+            assertGone(next(office, "exit 1"), entity);
+
+            drive(office, 1);
+            next(office, "enter 1");
+        }
     }
 
     @ParameterizedTest

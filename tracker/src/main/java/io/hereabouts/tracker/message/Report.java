@@ -116,7 +116,7 @@ public record Report(
 
     /** Returns whether the publication asks the tracker to delete the state of the entity. */
     public boolean isForgetRequest() {
-        return topic().equals(TrackerTopics.FORGET) || erasesHistory();
+        return TrackerTopics.forgets(topic()) && !TrackerTopics.isExpiry(publication());
     }
 
     /** Returns whether the publication is the result of an aggregate, or clears such a result. */
@@ -133,12 +133,13 @@ public record Report(
     }
 
     /**
-     * Returns whether the tracker applies this publication to the state of its entity. It ignores its own events, the
-     * test messages of {@code hereabouts doctor}, and publications with a geofence, which restricts who may see them.
-     * It also ignores a message that only clears a retained message.
+     * Returns whether the tracker applies this publication to the state of its entity. It ignores its own events and
+     * expiries, the test messages of {@code hereabouts doctor}, and publications with a geofence, which restricts who
+     * may see them. It also ignores a message that only clears a retained message.
      */
     public boolean changesState() {
         return !TrackerTopics.isEvent(topic())
+                && !TrackerTopics.isExpiry(publication())
                 && !topic().startsWith(TrackerTopics.DOCTOR)
                 && publication().getGeofence() == null
                 && !reading.onlyClears(isWill);

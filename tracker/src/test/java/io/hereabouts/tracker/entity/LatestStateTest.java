@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.Keys;
@@ -210,6 +211,20 @@ class LatestStateTest {
         assertThat(tracker.readStateRecords()).isEqualTo(2);
 
         assertThat(tracker.states()).containsOnlyKeys("van/8");
+    }
+
+    @Test
+    void shouldIgnoreItsOwnExpiriesWhenTheyAreForwarded() throws Exception {
+        tracker.publish("van/7", tracker.fix(1, 1));
+        tracker.pass(TrackerDriver.RETENTION.plusDays(1));
+        Publication expiry = tracker.eventRecords().get(0);
+
+        tracker.publish("van/7", Publication.newBuilder(expiry));
+        assertThat(tracker.states()).isEmpty();
+
+        tracker.publish("van/7", tracker.fix(2, 2));
+        tracker.publish("van/7", Publication.newBuilder(expiry));
+        assertThat(tracker.states()).containsOnlyKeys("van/7");
     }
 
     @Test
