@@ -212,6 +212,9 @@ class FeedSourceIT {
                 "payload.range < 10");
         rider.subscribe("readings/bike/a1", AT_LEAST_ONCE, "content-filter", "payload.range < 0");
         rider.subscribe("readings/bike/b0", AT_LEAST_ONCE);
+        MqttTestClient warden = cluster.add(MqttTestClient.connected(stack.mqttPort(), "warden"));
+        warden.subscribe(
+                "readings/bike/a1", AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)", "detect", "enter,exit");
         server.serve(scooters("a", 2));
         ChildProcess first = source().awaitReady();
         eventually(() -> assertThat(resultsOf("reporting")).containsEntry("town/1", 2));
@@ -236,7 +239,11 @@ class FeedSourceIT {
                                     + event.path("reason").asText())
                             .get("bike/a0"))
                     .containsExactly("enter", "raised", "clearedremoved", "exitremoved");
+            assertThat(warden.received())
+                    .map(each -> MqttPackets.propertyValue(each, "detect").split(" ", 2)[0])
+                    .containsExactly("enter", "exit");
         });
+        assertThat(warden.payloads().get(1)).contains("\"entity\":\"bike/a1\"", "\"reason\":\"removed\"");
         assertThat(rider.payloads().subList(0, 2))
                 .as("a0 and its removal")
                 .map(String::isEmpty)
