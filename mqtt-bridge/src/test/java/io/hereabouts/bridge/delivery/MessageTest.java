@@ -1,11 +1,14 @@
 package io.hereabouts.bridge.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import java.nio.ByteBuffer;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,6 +61,20 @@ class MessageTest {
 
         assertThat(Message.of("car", longest, 0).hasEntity()).isTrue();
         assertThat(Message.of(Keys.withoutEntity("a"), longest, 0).hasEntity()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, TRUE", "1, FALSE"})
+    void shouldLetContentFiltersTestTheContentThatAnEmptyMessageClears(int level, ContentFilter.Verdict expected)
+            throws Exception {
+        var cleared = ClearedContent.of(
+                List.of(new UserProperty("kind", "storm")), UTF_8.encode("{\"level\":" + level + "}"));
+        Publication empty = valid().setPayload(ByteBuffer.allocate(0))
+                .setUserProperties(cleared.addTo(List.of()))
+                .build();
+        ContentFilter severe = ContentFilter.compile("payload.level > 2 && user_properties.kind == 'storm'");
+
+        assertThat(Message.of("warning", empty, 0).content().test(severe)).isEqualTo(expected);
     }
 
     @Test
