@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -274,8 +275,10 @@ final class FeedWriter implements AutoCloseable {
                 .setRetain(true)
                 .setUserProperties(last.content().addTo(List.of()));
         if (last.lon() != null && last.lat() != null) {
-            clearing.setLocation(
-                    new ReportedLocation(new Location(last.lon(), last.lat())).toRecord(/* shown= */ false));
+            // The location is no fix, because the item is no longer there.
+            clearing.setLocation(new ReportedLocation(new Location(last.lon(), last.lat()))
+                    .dated(OptionalLong.of(ReportedLocation.NOT_MEASURED))
+                    .toRecord(/* shown= */ false));
         }
         if (last.geofence() != null) {
             clearing.setGeofence(last.geofence());
