@@ -23,7 +23,6 @@ import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -57,7 +56,7 @@ public final class LatestState implements AutoCloseable {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
-    private final DeferredRecords records;
+    private final StateTable table;
     private final WorldJoin join;
     private final Started started = new Started();
     private final StateFollower follower;
@@ -67,23 +66,25 @@ public final class LatestState implements AutoCloseable {
             KafkaConnection kafka, TopicCatalogue topics, WorldModel world, long maxBytes, MeterRegistry metrics) {
         this.kafka = kafka;
         this.topics = topics;
-        StateTable table = new StateTable(maxBytes);
-        Counter badRecords = metrics.counter("hereabouts.console.state.bad.records");
-        this.records = new DeferredRecords(table, maxBytes, badRecords);
+        this.table = new StateTable(maxBytes);
         this.join = new WorldJoin(world, table);
         try {
-            this.follower =
-                    started.add(new StateFollower(kafka, topics, "hereabouts-console-state", records, badRecords));
+            this.follower = started.add(new StateFollower(
+                    kafka,
+                    topics,
+                    "hereabouts-console-state",
+                    table,
+                    metrics.counter("hereabouts.console.state.bad.records")));
             this.trackers = started.add(new TrackerLag(kafka, topics));
         } catch (RuntimeException e) {
             started.close();
             throw e;
         }
-        Gauge.builder("hereabouts.console.state.entities", () -> table().byId().size())
+        Gauge.builder("hereabouts.console.state.entities", () -> table.byId().size())
                 .register(metrics);
         Gauge.builder("hereabouts.console.state.lag", follower::lag).register(metrics);
-        Gauge.builder("hereabouts.console.state.bytes", () -> table().bytes()).register(metrics);
-        Gauge.builder("hereabouts.console.state.payloads.evicted", () -> table().evicted())
+        Gauge.builder("hereabouts.console.state.bytes", table::bytes).register(metrics);
+        Gauge.builder("hereabouts.console.state.payloads.evicted", table::evicted)
                 .register(metrics);
     }
 
@@ -98,10 +99,6 @@ public final class LatestState implements AutoCloseable {
         LatestState state = new LatestState(kafka, topics, world, maxBytes, metrics);
         state.follower.start();
         return state;
-    }
-
-    private StateTable table() {
-        return records.currentTable();
     }
 
     /** Returns the present state for one request, with warnings if that state may be outdated. */
@@ -119,7 +116,7 @@ public final class LatestState implements AutoCloseable {
 
     /** Returns the rows that are loaded so far. */
     VisibleStates rows(Caller caller) {
-        return table().visibleIn(caller.state());
+        return table.visibleIn(caller.state());
     }
 
     /**
@@ -130,7 +127,7 @@ public final class LatestState implements AutoCloseable {
     public Optional<Location> position(EntityId id, Duration maxAge) throws UnresolvableException {
         try {
             if (follower.awaitLoaded(LOAD_TIMEOUT)) {
-                return table().position(id, Instant.now().minus(maxAge));
+                return table.position(id, Instant.now().minus(maxAge));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -142,12 +139,12 @@ public final class LatestState implements AutoCloseable {
     public boolean isAbsent(Caller caller, EntityId id) {
         return follower.isLoaded()
                 && caller.state().contains(id.value())
-                && !table().byId().containsKey(id.value());
+                && !table.byId().containsKey(id.value());
     }
 
     /** Returns the last payload of an entity on each topic name, as far as the console knows them. Does not wait. */
     public List<StatePayload> lastPayloads(EntityId id) {
-        StateRow entity = table().byId().get(id.value());
+        StateRow entity = table.byId().get(id.value());
         return entity == null ? List.of() : entity.payloads().read().orElse(List.of());
     }
 
@@ -199,16 +196,16 @@ public final class LatestState implements AutoCloseable {
 
     /** Returns a view of the state that reflects later changes. Reading its entities waits like a query. */
     public EntityStates states(EntityScope scope) {
+        VisibleStates rows = table.visibleIn(scope);
         return new EntityStates() {
             @Override
             public int size() {
-                return table().visibleIn(scope).size();
+                return rows.size();
             }
 
             @Override
             public Stream<StatePage.Match> from(String id) throws WorldUnavailableException, InterruptedException {
                 awaitLoaded();
-                VisibleStates rows = table().visibleIn(scope);
                 join.update();
                 return rows.from(id);
             }
@@ -246,7 +243,7 @@ public final class LatestState implements AutoCloseable {
             warnings.add("the console is still loading the state, so it has not counted all forgotten entities");
         }
         long listed = 0;
-        for (String id : table().byId().tailMap(prefix, true).keySet()) {
+        for (String id : table.byId().tailMap(prefix, true).keySet()) {
             if (!id.startsWith(prefix)) {
                 break;
             }

@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: writes are serialized by a lock, and reading the two indexes needs no lock.
  */
-public final class StateTable {
+public final class StateTable implements StateFollower.Table {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTable.class);
 
@@ -99,7 +100,9 @@ public final class StateTable {
      * @param owner the owner of the entity; null if it has none
      * @throws UndecodableException if the value is not a valid state; the table is then unchanged
      */
-    synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException {
+    @Override
+    public synchronized void apply(EntityId id, byte @Nullable [] value, @Nullable String owner)
+            throws UndecodableException {
         StateRow before = byId.get(id.value());
         StateRow after =
                 value == null ? null : decode(id.value(), value, Objects.requireNonNullElse(owner, ""), before);
@@ -225,7 +228,8 @@ public final class StateTable {
         return incompleteOwners;
     }
 
-    synchronized void clear() {
+    @Override
+    public synchronized void clear() {
         byId.clear();
         byPlace = PlaceIndex.EMPTY;
         incompleteOwners = Set.of();
