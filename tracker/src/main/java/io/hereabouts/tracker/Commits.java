@@ -13,12 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A commit costs as much CPU time as hundreds of publications, but nobody sees a record until its transaction has
  * committed. A record that was read is therefore committed after {@link #REGULAR_INTERVAL}, and a task that has
- * written something can ask for an earlier commit.
- *
- * <p>A stream thread processes nothing while it commits, and the busier the machine or Kafka is, the longer a commit
- * takes. The next commit therefore waits four times as long as the last one took, but at most for the regular interval.
- * A lone event is committed after 45 ms instead of the 100 ms of Kafka Streams, whose fixed interval would also apply
- * while nobody waits for a commit.
+ * written something can ask for an earlier commit. An event is thus committed after 45 ms instead of the 100 ms of
+ * Kafka Streams, whose fixed interval would also apply while nobody waits for a commit.
  *
  * <p>One transaction covers all tasks of a stream thread, so these tasks share one instance. Confined to that thread.
  */
@@ -39,8 +35,6 @@ final class Commits {
      */
     private static final long IDLE_AFTER_MILLIS = 2_000;
 
-    private static final int PAUSE_PER_COMMIT_TIME = 4;
-
     /**
      * The punctuation that will request the next commit, and the task in which it is scheduled.
      *
@@ -50,8 +44,6 @@ final class Commits {
 
     private final Map<ProcessingContext, Runnable> flushes = new HashMap<>();
     private @Nullable Pending pending;
-    private long committedAt;
-    private long pauseMillis;
     private long activeAt;
 
     /**
@@ -71,30 +63,15 @@ final class Commits {
         }
     }
 
-    /**
-     * Schedules a commit in this task, after the delay and the pause that follows the last commit. An earlier commit
-     * that is scheduled in any task takes its place.
-     */
+    /** Schedules a commit in this task, unless an earlier commit is scheduled in any task. */
     void scheduleWithin(ProcessingContext task, Duration delay) {
         activeAt = task.currentSystemTimeMs();
-        // The absolute difference keeps a clock that is set back from prolonging the pause.
-        long millis = Math.max(delay.toMillis(), pauseMillis - Math.abs(activeAt - committedAt));
-        if (pending == null || activeAt + millis < pending.due()) {
+        long due = activeAt + delay.toMillis();
+        if (pending == null || due < pending.due()) {
             cancel();
-            Cancellable punctuation =
-                    task.schedule(Duration.ofMillis(millis), PunctuationType.WALL_CLOCK_TIME, now -> task.commit());
-            pending = new Pending(task, punctuation, activeAt + millis);
+            Cancellable punctuation = task.schedule(delay, PunctuationType.WALL_CLOCK_TIME, now -> task.commit());
+            pending = new Pending(task, punctuation, due);
         }
-    }
-
-    /**
-     * Notes that a commit has ended.
-     *
-     * @param now in milliseconds since 1970-01-01T00:00Z
-     */
-    void onCommit(Duration took, long now) {
-        committedAt = now;
-        pauseMillis = Math.min(PAUSE_PER_COMMIT_TIME * took.toMillis(), REGULAR_INTERVAL.toMillis());
     }
 
     /**

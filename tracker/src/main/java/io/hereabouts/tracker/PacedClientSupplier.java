@@ -62,8 +62,6 @@ final class PacedClientSupplier implements KafkaClientSupplier {
      */
     private final class FlushingProducer extends KafkaProducer<byte[], byte[]> {
 
-        private long flushNanos;
-
         FlushingProducer(Map<String, Object> config) {
             super(config, new ByteArraySerializer(), new ByteArraySerializer());
         }
@@ -71,20 +69,14 @@ final class PacedClientSupplier implements KafkaClientSupplier {
         /** Kafka Streams begins a commit with this call, so the changelog shares a request with the other records. */
         @Override
         public void flush() {
-            long begin = System.nanoTime();
             commitsOfThread.get().prepare();
             super.flush();
-            flushNanos += System.nanoTime() - begin;
         }
 
         @Override
         public void commitTransaction() {
-            Commits commits = commitsOfThread.get();
-            long begin = System.nanoTime() - flushNanos;
-            flushNanos = 0;
-            commits.prepare();
+            commitsOfThread.get().prepare();
             super.commitTransaction();
-            commits.onCommit(Duration.ofNanos(System.nanoTime() - begin), System.currentTimeMillis());
         }
     }
 

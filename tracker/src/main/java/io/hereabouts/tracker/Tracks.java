@@ -30,8 +30,7 @@ final class Tracks {
 
     /**
      * The interval at which {@link #writeOverdue} must be called. Together with the write interval and the commit
-     * delay, it must stay well below the two seconds within which a position counts. An overloaded tracker commits
-     * later; see {@link Commits}.
+     * delay, it must stay well below the two seconds within which a position counts.
      */
     static final Duration WRITE_CHECK_INTERVAL = Duration.ofMillis(100);
 

@@ -9,8 +9,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
 import org.apache.kafka.streams.processor.api.MockProcessorContext.CapturedPunctuator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitsTest {
 
@@ -52,16 +50,6 @@ class CommitsTest {
 
             assertThat(scheduled()).isEmpty();
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, 0, 25", "100, 0, 400", "100, 150, 250", "100, 5000, 25", "100, -5000, 25", "3000, 0, 1000"})
-    void shouldPauseForFourTimesTheLastCommitButAtMostForASecond(long took, long ago, long delay) {
-        commits.onCommit(Duration.ofMillis(took), NOW - ago);
-
-        commits.scheduleWithin(first, SOON);
-
-        assertThat(scheduled()).extracting(CapturedPunctuator::getInterval).containsExactly(Duration.ofMillis(delay));
     }
 
     @Test

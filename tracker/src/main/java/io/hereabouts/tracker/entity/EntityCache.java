@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * decoded, and is written only once for each {@link #flush}. Not thread-safe.
  *
  * <p>Unlike the record cache of Kafka Streams, it can be written for all tasks at once; see {@code Commits.prepare}.
- * With 10,000 vehicles on two cores, {@code up} then processed 13,000 fixes a second instead of 6,000.
+ * With 10,000 vehicles on two cores, {@code up} then processed 38,000 fixes a second instead of 15,000.
  */
 final class EntityCache {
 
