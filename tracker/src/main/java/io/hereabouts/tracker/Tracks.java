@@ -80,8 +80,10 @@ final class Tracks {
     /**
      * Saves an entity in the state store, and writes its events. The entity is also written to the Kafka topic
      * {@code state}, unless it was written there less than a second ago, or there is nothing to say about it yet.
+     *
+     * @return false if nothing was written, because the state is too large
      */
-    void save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+    boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context.currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean isListed = writtenAt != 0 || track.isWorthListing();
@@ -91,7 +93,9 @@ final class Tracks {
             track.updateContributions(timers.processed());
         }
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
-        store.put(entity, state, stored == null);
+        if (!store.put(entity, state, stored == null)) {
+            return false;
+        }
         output.storeChanged();
         output.events(entity, track.events());
         track.contributionRecords().forEach(output::contribution);
@@ -102,6 +106,7 @@ final class Tracks {
             unwritten.putIfAbsent(entity, now);
         }
         timers.schedule(entity, track);
+        return true;
     }
 
     /** Calls {@link #refresh(String, TrackedEntity, Uptime)} if the entity has a state. */

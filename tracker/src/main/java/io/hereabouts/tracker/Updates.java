@@ -58,11 +58,11 @@ final class Updates {
             tracks.save(entity, stored, track);
             return deadLetters.write(record, TOO_COMPLEX, e.getMessage());
         }
-        tracks.save(entity, stored, track);
+        boolean isSaved = tracks.save(entity, stored, track);
         if (report.clearsResult()) {
             deleteIfEmpty(entity);
         }
-        if (track.hasExceededBudget()) {
+        if (!isSaved || track.hasExceededBudget()) {
             return deadLetters.write(record, TOO_COMPLEX, StateBudget.EXCEEDED);
         }
         return outcome == Outcome.DEAD_LETTER ? deadLetters.write(record, TOO_COMPLEX, TOO_MANY_TESTS) : outcome;

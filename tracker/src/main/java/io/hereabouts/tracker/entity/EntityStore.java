@@ -136,17 +136,22 @@ public final class EntityStore implements AutoCloseable {
         return quota.admits(entity, owner, isReplayed);
     }
 
-    /** Stores the state of an entity, which its {@link StateBudget} has kept small enough. */
-    public void put(String entity, TrackedEntity state, boolean isNew) {
+    /**
+     * Stores the state of an entity, which its {@link StateBudget} has kept small enough.
+     *
+     * @return false if the state is too large nevertheless, so that the previous state remains
+     */
+    public boolean put(String entity, TrackedEntity state, boolean isNew) {
         byte[] bytes = Framing.encode(state);
         if (bytes.length > MAX_RECORD_BYTES) {
             LOG.error("The state of {} has {} bytes, and is not stored; please report this bug", entity, bytes.length);
-            return;
+            return false;
         }
         cache.put(entity, state, bytes);
         if (isNew) {
             count(state.getOwner(), Usage.of(entity));
         }
+        return true;
     }
 
     /** Writes the cached changes to the state store, and thereby to its changelog. */
