@@ -1,8 +1,11 @@
 package io.hereabouts.tracker.alarm;
 
+import com.google.common.primitives.Longs;
 import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.ReplayedAlarms;
+import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.state.Values;
@@ -44,15 +47,50 @@ public final class ReplayedAlarmSpans {
         }
     }
 
+    /** Tests the alarms on the state at the end of the newest replay, because their rules may have changed since. */
+    public void testNewest(Values values) {
+        ReplayedTrip trip = alarms.where().replayed().newest();
+        for (Alarm alarm : alarms.onState()) {
+            AlarmRule rule = alarm.rule();
+            AlarmTrack track = alarms.trackOf(alarm);
+            int index = track.getReplayed().size() - 1;
+            long time = Longs.max(
+                    index < 0 ? 0 : track.getReplayed().get(index).getTime(),
+                    values.onTopics(rule.topic()::matches).newestTime().orElse(0),
+                    trip != null && rule.readsPlace() ? trip.getFix().getTime() : 0);
+            TestedState state = new TestedState(values, rule, alarms.where(), time, budget);
+            if (!state.isEmpty()) {
+                ReplayedAlarms before = spanAt(track, index, time);
+                Place place = alarms.where().replayedAt(rule, time, null);
+                OpenAlarms open = alarms.openReplayed(rule.name(), before, time, place);
+                open.test(alarm, state, OptionalLong.of(time));
+                if (open.hasChanged()) {
+                    addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), before.getTopics()));
+                }
+            }
+        }
+    }
+
+    private static ReplayedAlarms spanAt(AlarmTrack track, int index, long time) {
+        return index < 0
+                ? new ReplayedAlarms(time, time, List.of(), List.of())
+                : track.getReplayed().get(index);
+    }
+
+    private void addSpan(AlarmTrack track, int before, ReplayedAlarms span) {
+        List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
+        SPANS.add(spans, before, span, alarms.budget());
+        alarms.put(new AlarmTrack(
+                track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
+    }
+
     private void apply(Alarm alarm, MessageContent message, Values values) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
         long time = fix == null ? report.reading().time() : fix.getTime();
         AlarmTrack track = alarms.trackOf(alarm);
         int index = SPANS.indexAt(track.getReplayed(), time);
-        ReplayedAlarms before = index < 0
-                ? new ReplayedAlarms(time, time, List.of(), List.of())
-                : track.getReplayed().get(index);
+        ReplayedAlarms before = spanAt(track, index, time);
         boolean matches = alarm.rule().topic().matches(report.topic());
         TestedState state = stateAt(time, alarm.rule(), report, values);
         boolean isConcerned =
@@ -70,14 +108,8 @@ public final class ReplayedAlarmSpans {
             open.test(alarm, state, OptionalLong.of(time));
         }
         if (isTested || open.hasChanged()) {
-            List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
-            SPANS.add(
-                    spans,
-                    index,
-                    new ReplayedAlarms(time, time, open.toRecords(), isTested ? topics.after() : before.getTopics()),
-                    alarms.budget());
-            alarms.put(new AlarmTrack(
-                    track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
+            List<AlarmTopic> recent = isTested ? topics.after() : before.getTopics();
+            addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), recent));
         }
     }
 

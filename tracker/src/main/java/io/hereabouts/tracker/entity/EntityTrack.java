@@ -183,6 +183,9 @@ public final class EntityTrack {
      */
     public void testState(Uptime processed) {
         live.testState(processed.until() == 0 ? 0 : Math.max(processed.until(), lastHeard));
+        if (showsReplay()) {
+            new ReplayedTimeline(values, alarms).testState();
+        }
     }
 
     /**
@@ -250,6 +253,10 @@ public final class EntityTrack {
     /** Emits the records for the history that say how long the open visits of replays have lasted so far. */
     public void recordOpenVisits() {
         where.replayed().recordOpenVisits();
+    }
+
+    private boolean showsReplay() {
+        return where.live().fix() == null && !silence.hasOwnLiveMessages();
     }
 
     private boolean isHeard() {
@@ -321,7 +328,7 @@ public final class EntityTrack {
      * read. Until the entity's first live message, the record shows the end of the newest replay.
      */
     public EntityState toLatestState() {
-        boolean showsReplay = where.live().fix() == null && !silence.hasOwnLiveMessages();
+        boolean showsReplay = showsReplay();
         ReplayedTrip shown = showsReplay ? where.replayed().newest() : null;
         List<StateGeofence> geofences = new ArrayList<>();
         for (CollectionTrack track : shown == null ? where.live().tracks() : shown.getTracks()) {

@@ -28,6 +28,11 @@ record ReplayedTimeline(EntityValues values, EntityAlarms alarms) {
         return isNew ? Outcome.REPLAYED : Outcome.LATE;
     }
 
+    /** Tests the alarms on the state against the newest replayed values. */
+    void testState() {
+        new ReplayedAlarmSpans(alarms).testNewest(values.replayed());
+    }
+
     /** Applies a fix to its trip. Returns false if its time has already been replayed. */
     private boolean move(Fix fix, MessageContent message) {
         List<TrackerEvent> events = alarms.events();

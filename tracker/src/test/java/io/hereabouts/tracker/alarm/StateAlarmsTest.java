@@ -304,6 +304,17 @@ class StateAlarmsTest {
     }
 
     @Test
+    void shouldTestAnEntityThatWasOnlyReplayedWhenTheRuleIsAddedOrChanged() throws Exception {
+        assertThat(send(replayed(values("{'free':2}"), 0))).isEmpty();
+
+        useAlarm("raise: 'payload.free < 5'");
+        assertThat(after(ofSeconds(1))).containsExactly("replayed raised");
+
+        useAlarm("raise: 'payload.free < 1'");
+        assertThat(after(ofSeconds(1))).containsExactly("replayed cleared");
+    }
+
+    @Test
     void shouldKeepALiveAlarmWhileAReplayedResultReplacesTheLiveOne() throws Exception {
         tracker.useRules("alarms: {few: {topic: '$hereabouts/aggregates/#', test: state, raise: 'payload.bikes < 5'}}");
         String topic = "$hereabouts/aggregates/bikes/mitte";
