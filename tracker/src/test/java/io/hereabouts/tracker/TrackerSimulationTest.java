@@ -296,7 +296,9 @@ class TrackerSimulationTest {
         }
         if (position.topic.startsWith("fleet/")) {
             van.heardAt = uptimeSeconds;
-            if (position.speed != NO_SPEED && !isDuplicate) {
+            if (position.speed == NO_SPEED) {
+                van.alarms.onHeartbeat(position.time);
+            } else if (!isDuplicate) {
                 van.alarms.onSpeed(position.speed, position.time, uptimeSeconds);
             }
         }

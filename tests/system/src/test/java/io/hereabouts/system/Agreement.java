@@ -218,11 +218,12 @@ final class Agreement {
                     continue;
                 }
                 int changes = model.events(entity, live -> TownModel.changes(rule, entity, live));
-                int least = model.events(entity, live -> model.leastChanges(rule, entity, live));
                 boolean isShown = TownModel.changes(rule, entity, model.shown(entity)) % 2 == 1;
                 checkAlarm(rule.name(), entity, changes % 2 == 1, isShown, state);
                 int events = events("rule", rule.name(), entity).size();
-                if (events < least || events > changes) {
+                // An event that has been published cannot be taken back, even if a late message disproves it.
+                int disproved = rule.seconds() > 0 ? 2 * model.messagesBetweenLiveOnes(entity) : 0;
+                if (events < changes || events > changes + disproved) {
                     compare("events of " + rule.name() + " for " + entity, events, changes);
                 }
             }
@@ -241,14 +242,11 @@ final class Agreement {
                     rule.name() + " of " + entity + ", raised minus cleared",
                     open(rule.name(), entity),
                     isLive ? expected : 0);
-            // A change of the rules does not test replayed values again.
-            if (isLive || Town.STATE_ALARMS.contains(rule)) {
-                List<String> listed = properties(state, entity).path("alarms").findValuesAsText("rule");
-                compare(
-                        rule.name() + " of " + entity + " in the state",
-                        Collections.frequency(listed, rule.name()),
-                        expected);
-            }
+            List<String> listed = properties(state, entity).path("alarms").findValuesAsText("rule");
+            compare(
+                    rule.name() + " of " + entity + " in the state",
+                    Collections.frequency(listed, rule.name()),
+                    expected);
         }
     }
 

@@ -17,8 +17,11 @@ import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +84,7 @@ public final class LateAlarms {
                 AlarmTopics topics = AlarmTopics.of(track, report);
                 isInGap |= where.awaitsPosition(alarm.rule(), topics)
                         && where.late().reserveGap(topics.time(), report.appendedAt());
-                isInGap |= topics.isLate() && reserveGap(track, topics, report.appendedAt());
+                isInGap |= topics.isLate() && reserveGap(alarm, topics, report.appendedAt());
             }
         }
         return isInGap;
@@ -92,14 +95,11 @@ public final class LateAlarms {
     }
 
     /** Keeps the gap of a late message until it is settled. Returns false if the message lies in no gap. */
-    private boolean reserveGap(AlarmTrack track, AlarmTopics topics, long appendedAt) {
-        AlarmGap gap = gapOf(track, topics);
+    private boolean reserveGap(Alarm alarm, AlarmTopics topics, long appendedAt) {
+        AlarmGap gap = gapOf(alarms.trackOf(alarm), topics);
         if (gap != null) {
-            List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
             Gap bounds = Gaps.unsettled(gap.getBounds(), appendedAt);
-            gaps.set(gaps.indexOf(gap), new AlarmGap(bounds, gap.getTopic(), gap.getBefore(), gap.getAfter()));
-            alarms.put(new AlarmTrack(
-                    track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), gaps, track.getReplayed()));
+            replaceGap(alarm, gap, new AlarmGap(bounds, gap.getTopic(), gap.getBefore(), gap.getAfter()));
         }
         return gap != null;
     }
@@ -166,6 +166,7 @@ public final class LateAlarms {
     /** Tests a late message against the alarms at the start of its gap. */
     private void applyInGap(Alarm alarm, MessageContent message, AlarmTopics topics, boolean matches) {
         long time = topics.time();
+        settleOldestFirst(alarm, other -> other.getTopic() == topics.current() && GAPS.isFilledBefore(other, time));
         AlarmGap gap = gapOf(alarms.trackOf(alarm), topics);
         if (gap == null) {
             return;
@@ -183,8 +184,6 @@ public final class LateAlarms {
         // The live alarms have already reported the changes of rules and geofences.
         caused.removeIf(
                 event -> event.payload().path(TrackerEvent.REASON).asText().equals(TrackerEvent.REMOVED));
-        replaceGaps(
-                alarm, other -> other.getTopic() == gap.getTopic() && GAPS.isFilledBefore(other, time), this::settle);
         AlarmTrack track = alarms.trackOf(alarm);
         List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
         GAPS.remove(gaps, gap, alarms.budget());
@@ -228,6 +227,10 @@ public final class LateAlarms {
         }
     }
 
+    private void replaceGap(Alarm alarm, AlarmGap gap, AlarmGap replacement) {
+        replaceGaps(alarm, gap::equals, (rule, replaced, present) -> replacement);
+    }
+
     public boolean hasCrowdedGaps() {
         return alarms.onMessages().stream()
                 .anyMatch(alarm -> GAPS.isCrowded(alarms.trackOf(alarm).getGaps()));
@@ -254,12 +257,7 @@ public final class LateAlarms {
         List<OpenAlarm> after = new ArrayList<>(gap.getAfter());
         for (OpenAlarm late : gap.getBefore()) {
             int index = Iterables.indexOf(after, next -> next.getGeofence().equals(late.getGeofence()));
-            int raised = Gaps.lastLate(
-                    events,
-                    bounds,
-                    event -> event.name().equals(EventTopics.RAISED)
-                            && event.payload().path("rule").asText().equals(rule.name())
-                            && event.geofence().equals(late.getGeofence()));
+            int raised = indexOfRaised(rule, bounds, late);
             if (late.getPending() != null || index < 0 || raised < 0) {
                 continue;
             }
@@ -275,6 +273,85 @@ public final class LateAlarms {
             }
         }
         return new AlarmGap(bounds, gap.getTopic(), gap.getBefore(), after);
+    }
+
+    /** Returns the index of the unpublished event that has raised an alarm in a gap; -1 if there is none. */
+    private int indexOfRaised(AlarmRule rule, Gap gap, OpenAlarm late) {
+        return Gaps.lastLate(
+                events,
+                gap,
+                event -> event.name().equals(EventTopics.RAISED)
+                        && event.payload().path("rule").asText().equals(rule.name())
+                        && event.geofence().equals(late.getGeofence()));
+    }
+
+    /** Settles the selected gaps, which must not be settled yet. The next gap can be selected as a result. */
+    private void settleOldestFirst(Alarm alarm, Predicate<AlarmGap> isSelected) {
+        AlarmGap oldest = oldestGap(alarm, isSelected);
+        while (oldest != null) {
+            replaceGaps(alarm, passOn(alarm, oldest)::equals, this::settle);
+            oldest = oldestGap(alarm, isSelected);
+        }
+    }
+
+    private @Nullable AlarmGap oldestGap(Alarm alarm, Predicate<AlarmGap> isSelected) {
+        return alarms.trackOf(alarm).getGaps().stream()
+                .filter(isSelected)
+                .min(Comparator.comparingLong(gap -> gap.getBounds().getUntil()))
+                .orElse(null);
+    }
+
+    /**
+     * Lets the next gap continue the alarms that the message after a gap has left pending, because only later messages
+     * decide whether and when these alarms are raised and cleared. Returns the gap without them.
+     */
+    private AlarmGap passOn(Alarm alarm, AlarmGap gap) {
+        long end = gap.getBounds().getUntil();
+        AlarmGap next = oldestGap(
+                alarm,
+                other -> other.getTopic() == gap.getTopic() && other.getBounds().getSince() >= end);
+        if (next == null) {
+            return gap;
+        }
+        AlarmRule rule = alarm.rule();
+        OpenAlarms following = openBefore(next, rule, end, Place.UNKNOWN, new ArrayList<>());
+        Set<String> continued = gap.getAfter().stream()
+                .filter(each -> each.getPending() != null && following.continues(each.getGeofence(), end))
+                .map(OpenAlarm::getGeofence)
+                .collect(Collectors.toSet());
+        following.backdate(gap.getBefore(), end);
+        for (OpenAlarm late : gap.getBefore()) {
+            if (late.getPending() == null && continued.contains(late.getGeofence())) {
+                int raised = indexOfRaised(rule, gap.getBounds(), late);
+                if (raised < 0) {
+                    // The event has been published, so this gap must also end the alarm.
+                    continued.remove(late.getGeofence());
+                } else if (following.adopt(late)) {
+                    events.get(raised).markLate(next.getBounds().getUntil());
+                } else {
+                    events.remove(raised);
+                }
+            }
+        }
+        AlarmGap rest = new AlarmGap(
+                gap.getBounds(),
+                gap.getTopic(),
+                without(gap.getBefore(), continued),
+                without(gap.getAfter(), continued));
+        replaceGap(alarm, gap, rest);
+        if (following.hasChanged()) {
+            long appendedAt =
+                    Math.max(gap.getBounds().getTimerStart(), next.getBounds().getTimerStart());
+            Gap bounds = Gaps.unsettled(next.getBounds(), appendedAt);
+            replaceGap(alarm, next, new AlarmGap(bounds, next.getTopic(), following.toRecords(), next.getAfter()));
+        }
+        return rest;
+    }
+
+    private static List<OpenAlarm> without(List<OpenAlarm> alarms, Set<String> geofences) {
+        return alarms.stream()
+                .filter(each -> !geofences.contains(each.getGeofence()))
+                .toList();
     }
 
     /** Applies the message after a gap once more, because no further late message is expected. */
@@ -298,8 +375,7 @@ public final class LateAlarms {
 
     /** Settles the gaps into which no late message has arrived for a while by the end of the uptime. */
     public void settleGaps(Uptime uptime) {
-        alarms.onMessages()
-                .forEach(alarm -> replaceGaps(alarm, gap -> GAPS.due(gap, uptime) <= uptime.until(), this::settle));
+        alarms.onMessages().forEach(alarm -> settleOldestFirst(alarm, gap -> GAPS.due(gap, uptime) <= uptime.until()));
     }
 
     /** Returns when the next gap must be settled; {@link Uptime#NEVER} if all are settled. */

@@ -229,15 +229,18 @@ final class OpenAlarms {
 
     /** Raises the pending alarms whose timers would have elapsed by now, if their messages had not been late. */
     void raiseOverdue(AlarmRule definition) {
-        toRecords().forEach(open -> raiseIfOverdue(definition, open));
+        raiseOverdue(definition, open -> true);
     }
 
-    private void raiseIfOverdue(AlarmRule definition, OpenAlarm open) {
-        PendingAlarm pending = open.getPending();
-        if (pending != null
-                && pending.getCondition() == definition.raise().hashCode()
-                && open.getSince() + definition.forMillis() < occasion.time) {
-            raiseByTimer(definition, open, /* notBefore= */ 0);
+    void raiseOverdue(AlarmRule definition, Predicate<OpenAlarm> isSelected) {
+        for (OpenAlarm open : toRecords()) {
+            PendingAlarm pending = open.getPending();
+            if (pending != null
+                    && pending.getCondition() == definition.raise().hashCode()
+                    && open.getSince() + definition.forMillis() < occasion.time
+                    && isSelected.test(open)) {
+                raiseByTimer(definition, open, /* notBefore= */ 0);
+            }
         }
     }
 

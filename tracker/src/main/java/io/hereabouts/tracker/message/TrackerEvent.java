@@ -105,7 +105,7 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
      *
      * @param until the time of the next message, which had already arrived
      */
-    TrackerEvent markLate(long until) {
+    public TrackerEvent markLate(long until) {
         payload.put("late", true).put("until", Timestamps.format(until));
         return this;
     }
