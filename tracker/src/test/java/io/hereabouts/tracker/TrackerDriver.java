@@ -70,6 +70,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the tracker's topology on an in-memory world model, with a clock that the test advances. */
 public final class TrackerDriver implements TimerClock, AutoCloseable {
 
+    /** A time long before the tests, in milliseconds since 1970. */
+    public static final long HISTORY = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
+
     public static final Instant START = Instant.parse("2026-05-04T10:00:00Z");
     public static final Duration RETENTION = Duration.ofDays(30);
     public static final int MAX_ENTITIES = 2_000;
@@ -300,6 +303,18 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
         return message("fleet/gps", "{}").setLocation(new LonLat(lon, lat, 0f, false, null));
     }
 
+    /** Makes a publication part of a replay, with a time after {@link #HISTORY}. */
+    public static Publication.Builder replayed(Publication.Builder publication, long secondsIntoHistory) {
+        return replayedAt(publication, HISTORY + 1_000 * secondsIntoHistory);
+    }
+
+    private static Publication.Builder replayedAt(Publication.Builder publication, long time) {
+        return publication
+                .setEdge("")
+                .setEventTime(time)
+                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
+    }
+
     /** Gives a publication the time of its device, in milliseconds since 1970. */
     public static Publication.Builder dated(Publication.Builder publication, long time) {
         return publication.setUserProperties(
@@ -308,10 +323,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Returns a fix that a replay has written to Kafka, with its event time in milliseconds since 1970. */
     public Publication.Builder replayed(double lon, double lat, long time) {
-        return fix(lon, lat)
-                .setEdge("")
-                .setEventTime(time)
-                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
+        return replayedAt(fix(lon, lat), time);
     }
 
     public void publish(String key, Publication.Builder publication, Header... headers) {

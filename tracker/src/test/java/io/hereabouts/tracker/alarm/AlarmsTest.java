@@ -1,6 +1,8 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.tracker.TrackerDriver.HISTORY;
 import static io.hereabouts.tracker.TrackerDriver.payload;
+import static io.hereabouts.tracker.TrackerDriver.replayed;
 import static io.hereabouts.tracker.TrackerDriver.site;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofDays;
@@ -15,14 +17,11 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.kafka.WillHeader;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.tracker.message.RecentFailures;
 import io.hereabouts.world.ChangeSet;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,6 @@ class AlarmsTest {
 
     private static final double AT_SCHOOL = 13.4;
     private static final double ELSEWHERE = 13.5;
-    private static final long HISTORY = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
 
     private TrackerDriver tracker;
 
@@ -75,12 +73,6 @@ class AlarmsTest {
 
     private Publication.Builder speedAt(double lon, int speed) {
         return speed(speed).setLocation(new LonLat(lon, 52.5, 0f, false, null));
-    }
-
-    private static Publication.Builder replayed(Publication.Builder message, long secondsIntoHistory) {
-        return message.setEdge("")
-                .setEventTime(HISTORY + 1_000 * secondsIntoHistory)
-                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
     }
 
     /** Publishes messages at once, and returns the {@link #events}. */

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.alarm;
 
 import static io.hereabouts.tracker.TrackerDriver.dated;
 import static io.hereabouts.tracker.TrackerDriver.payload;
+import static io.hereabouts.tracker.TrackerDriver.replayed;
 import static io.hereabouts.tracker.TrackerDriver.site;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
@@ -13,14 +14,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
-import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.tracker.message.RecentFailures;
 import io.hereabouts.world.ChangeSet;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +39,6 @@ class StateAlarmsTest {
 
     private static final double AT_DEPOT = 13.4;
     private static final double ELSEWHERE = 13.5;
-    private static final long HISTORY = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
 
     private TrackerDriver tracker;
 
@@ -67,12 +64,6 @@ class StateAlarmsTest {
 
     private Publication.Builder at(double lon) {
         return tracker.message("gps/7", "{}").setLocation(new LonLat(lon, 52.5, 0f, false, null));
-    }
-
-    private static Publication.Builder replayed(Publication.Builder message, long secondsIntoHistory) {
-        return message.setEdge("")
-                .setEventTime(HISTORY + 1_000 * secondsIntoHistory)
-                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)));
     }
 
     private List<String> send(Publication.Builder... messages) throws Exception {
