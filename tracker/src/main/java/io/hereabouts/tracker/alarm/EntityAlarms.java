@@ -1,6 +1,7 @@
 package io.hereabouts.tracker.alarm;
 
 import com.google.common.collect.Collections2;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -185,13 +186,20 @@ public final class EntityAlarms {
      * Returns the raised alarms of the current rules.
      *
      * @param withReplayed whether a rule without a live alarm has the alarms after the newest replayed messages
+     * @param showsReplay tests whether the latest state shows replayed values for a topic filter. A rule on that state
+     *     then has its replayed alarms in the place of its live ones, so that the alarms agree with the values.
      */
-    public List<StateAlarm> raised(boolean withReplayed) {
+    public List<StateAlarm> raised(boolean withReplayed, Predicate<TopicFilter> showsReplay) {
         List<StateAlarm> raised = new ArrayList<>();
         for (AlarmTrack track : tracks.values()) {
-            boolean isLive = !withReplayed || track.getAlarms().stream().anyMatch(open -> open.getPending() == null);
-            for (OpenAlarm open : isLive ? track.getAlarms() : newestReplayed(track)) {
-                if (open.getPending() == null && byName.containsKey(track.getRule())) {
+            AlarmRule rule = ruleOf(track);
+            if (rule == null) {
+                continue;
+            }
+            boolean isReplayed = (rule.testsState() && showsReplay.test(rule.topic()))
+                    || (withReplayed && track.getAlarms().stream().allMatch(open -> open.getPending() != null));
+            for (OpenAlarm open : isReplayed ? newestReplayed(track) : track.getAlarms()) {
+                if (open.getPending() == null) {
                     String geofence = open.getGeofence().equals(OpenAlarms.NONE) ? null : open.getGeofence();
                     raised.add(new StateAlarm(track.getRule(), geofence, open.getSince()));
                 }

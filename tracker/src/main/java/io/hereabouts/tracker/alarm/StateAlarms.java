@@ -11,7 +11,6 @@ import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +26,6 @@ public final class StateAlarms {
     private final EntityAlarms alarms;
     private final Whereabouts where;
     private final Supplier<Values> values;
-    private final Predicate<String> isReplayed;
     private final AlarmCondition.Budget budget = new AlarmCondition.Budget();
 
     /** The latest present for which this working copy has tested the values; 0 if there is none. */
@@ -37,13 +35,11 @@ public final class StateAlarms {
      * Creates the tests for a working copy of an entity.
      *
      * @param values supplies the present values
-     * @param isReplayed tests whether the value on a topic name is the replayed result of an aggregate
      */
-    public StateAlarms(EntityAlarms alarms, Supplier<Values> values, Predicate<String> isReplayed) {
+    public StateAlarms(EntityAlarms alarms, Supplier<Values> values) {
         this.alarms = alarms;
         this.where = alarms.where();
         this.values = values;
-        this.isReplayed = isReplayed;
     }
 
     /** Tests the rules that a live message concerns, after its payload and its fix have been applied. */
@@ -98,9 +94,8 @@ public final class StateAlarms {
     private void test(Alarm alarm, long present, long eventTime, boolean isMessage) {
         AlarmRule rule = alarm.rule();
         AlarmTrack track = alarms.trackOf(alarm);
-        TestedState state = new TestedState(values.get().onTopics(isReplayed.negate()), rule, where, present, budget);
-        if (state.isEmpty() && (track.getAlarms().isEmpty() || hasValuesFor(rule))) {
-            // If a replayed result has replaced the live one, the live alarm stays as it is.
+        TestedState state = new TestedState(values.get(), rule, where, present, budget);
+        if (state.isEmpty() && track.getAlarms().isEmpty()) {
             return;
         }
         Place place = where.now(rule);

@@ -221,7 +221,7 @@ public final class EntityTrack {
         @Override
         public Values values() {
             if (isReplayed) {
-                return values.replayed();
+                return values.replayed().onTopics(topic -> !TrackerTopics.isAggregate(topic));
             }
             return silence.hasOwnLiveMessages() ? values.live() : Values.NONE;
         }
@@ -345,9 +345,9 @@ public final class EntityTrack {
                 lastHeard,
                 shown == null ? where.live().fix() : shown.getFix(),
                 shown != null,
-                showsReplay ? values.liveOrReplayed() : values.live().payloads(),
+                values.shown(showsReplay),
                 geofences,
                 silence.silentRules(),
-                alarms.raised(/* withReplayed= */ !silence.isEntityLive()));
+                alarms.raised(/* withReplayed= */ !silence.isEntityLive(), values::showsOnlyReplayedResults));
     }
 }

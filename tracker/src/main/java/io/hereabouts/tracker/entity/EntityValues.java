@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.entity;
 
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityValues {
 
-    /** The values of live messages, and the results of aggregates. */
     private Values live = Values.NONE;
 
     private Values replayed = Values.NONE;
@@ -47,17 +47,27 @@ final class EntityValues {
     /** Merges the payload of a message into the values. */
     void store(Report report) {
         ByteBuffer payload = report.publication().getPayload();
-        if (report.clearsResult()) {
-            live = live.onTopics(topic -> !topic.equals(report.topic()));
-        } else if (report.isResult()) {
-            // A result is complete, and replaces the last one whatever its time.
-            live = live.replacedBy(
-                    report.topic(), payload, new Measured(report.reading().time(), report.appendedAt()));
+        if (report.isResult()) {
+            storeResult(report);
         } else if (report.isLive()) {
             live = live.after(report.topic(), payload, new Measured(timeIn(live, report), report.appendedAt()));
         } else {
             long time = Math.min(timeIn(replayed, report), report.appendedAt());
             replayed = replayed.after(report.topic(), payload, new Measured(time, report.appendedAt()));
+        }
+    }
+
+    /** A result is complete, and replaces the last one whatever its time. A live result also ends a replayed one. */
+    private void storeResult(Report report) {
+        ByteBuffer payload = report.publication().getPayload();
+        Measured measured = new Measured(report.reading().time(), report.appendedAt());
+        replayed = replayed.onTopics(topic -> !topic.equals(report.topic()));
+        if (report.clearsResult()) {
+            live = live.onTopics(topic -> !topic.equals(report.topic()));
+        } else if (report.isLive()) {
+            live = live.replacedBy(report.topic(), payload, measured);
+        } else {
+            replayed = replayed.replacedBy(report.topic(), payload, measured);
         }
     }
 
@@ -74,11 +84,31 @@ final class EntityValues {
         return replayed;
     }
 
-    /** Returns the live payloads, and the replayed ones on all other topic names, oldest first. */
-    List<StatePayload> liveOrReplayed() {
-        List<StatePayload> payloads = new ArrayList<>(live.payloads());
-        payloads.addAll(replayed.onTopics(topic -> live.on(topic) == null).payloads());
+    /**
+     * Returns the payloads for the latest state, oldest first. A replayed result of an aggregate hides the live one, as
+     * it does in the retained message.
+     *
+     * @param withOwnReplay whether the entity's own replayed payloads are shown on topic names without a live one
+     */
+    List<StatePayload> shown(boolean withOwnReplay) {
+        if (replayed.payloads().isEmpty()) {
+            return live.payloads();
+        }
+        Values ofReplay = replayed.onTopics(
+                topic -> TrackerTopics.isAggregate(topic) || (withOwnReplay && live.on(topic) == null));
+        List<StatePayload> payloads = new ArrayList<>(
+                live.onTopics(topic -> ofReplay.on(topic) == null).payloads());
+        payloads.addAll(ofReplay.payloads());
         payloads.sort(Comparator.comparingLong(StatePayload::getTime));
         return payloads;
+    }
+
+    /** Returns whether a topic filter matches a replayed result of an aggregate, and no live payload that is shown. */
+    boolean showsOnlyReplayedResults(TopicFilter filter) {
+        Values results = replayed.onTopics(topic -> TrackerTopics.isAggregate(topic) && filter.matches(topic));
+        return !results.payloads().isEmpty()
+                && live.onTopics(topic -> filter.matches(topic) && results.on(topic) == null)
+                        .payloads()
+                        .isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package io.hereabouts.tracker.entity;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.mqtt.Reading;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LiveAlarms;
 import io.hereabouts.tracker.alarm.StateAlarms;
@@ -43,8 +42,7 @@ final class LiveTimeline {
         this.rules = alarms.where().rules();
         this.trip = alarms.where().live();
         this.liveAlarms = new LiveAlarms(alarms);
-        this.stateAlarms = new StateAlarms(
-                alarms, values::live, topic -> TrackerTopics.isAggregate(topic) && !silence.isLive(topic));
+        this.stateAlarms = new StateAlarms(alarms, values::live);
     }
 
     /**

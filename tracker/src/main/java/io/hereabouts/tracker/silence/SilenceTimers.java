@@ -140,11 +140,6 @@ public final class SilenceTimers {
         return topics.stream().anyMatch(known -> !isResult(known));
     }
 
-    /** Returns whether a topic name is among those of the entity's most recent live publications. */
-    public boolean isLive(String topic) {
-        return topics.stream().anyMatch(known -> known.getTopic().equals(topic));
-    }
-
     /** Forgets that a topic name has had live publications. */
     public void forget(String topic) {
         topics.removeIf(known -> known.getTopic().equals(topic));

@@ -4,6 +4,7 @@ import static io.hereabouts.tracker.TrackerDriver.dated;
 import static io.hereabouts.tracker.TrackerDriver.payload;
 import static io.hereabouts.tracker.TrackerDriver.replayed;
 import static io.hereabouts.tracker.TrackerDriver.site;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -12,8 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.StatePayload;
+import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.tracker.message.RecentFailures;
 import io.hereabouts.world.ChangeSet;
@@ -28,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateAlarmsTest {
 
@@ -37,6 +44,11 @@ class StateAlarmsTest {
     /** The tests begin at 12:00 in Berlin. */
     private static final String AT_NIGHT = "raise: \"payload.open && time.getHours('Europe/Berlin') >= 22\"";
 
+    private static final String FEW_BIKES =
+            "alarms: {few: {topic: '$hereabouts/aggregates/#', test: state, raise: 'payload.bikes < 5'}}";
+
+    private static final String BIKES = "$hereabouts/aggregates/bikes/mitte";
+    private static final String BUSES = "$hereabouts/aggregates/buses/mitte";
     private static final double AT_DEPOT = 13.4;
     private static final double ELSEWHERE = 13.5;
 
@@ -307,13 +319,50 @@ class StateAlarmsTest {
 
     @Test
     void shouldKeepALiveAlarmWhileAReplayedResultReplacesTheLiveOne() throws Exception {
-        tracker.useRules("alarms: {few: {topic: '$hereabouts/aggregates/#', test: state, raise: 'payload.bikes < 5'}}");
-        String topic = "$hereabouts/aggregates/bikes/mitte";
+        tracker.useRules(FEW_BIKES);
 
-        assertThat(send(values("{'bikes':0}").setTopic(topic))).containsExactly("raised");
-        assertThat(send(replayed(values("{'bikes':30}").setTopic(topic), 0))).isEmpty();
+        assertThat(send(values("{'bikes':0}").setTopic(BIKES))).containsExactly("raised");
+        assertThat(send(replayed(values("{'bikes':30}").setTopic(BIKES), 0))).isEmpty();
         assertThat(after(ofMinutes(1))).isEmpty();
-        assertThat(send(values("").setTopic(topic))).containsExactly("cleared removed");
+        assertThat(send(values("").setTopic(BIKES))).containsExactly("cleared removed");
+    }
+
+    @Test
+    void shouldClearNoLiveAlarmDuringAReplayWhenAnotherResultChanges() throws Exception {
+        tracker.useRules(FEW_BIKES);
+        assertThat(send(values("{'bikes':0}").setTopic(BIKES))).containsExactly("raised");
+
+        assertThat(send(
+                        replayed(values("{'bikes':30}").setTopic(BIKES), 0),
+                        values("{'buses':2}").setTopic(BUSES)))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldListTheAlarmsOfTheResultThatTheStateShows(boolean hasAnotherResult) throws Exception {
+        tracker.useRules(FEW_BIKES.replace("#", "bikes/+"));
+        if (hasAnotherResult) {
+            tracker.publish("van/7", values("{'buses':2}").setTopic(BUSES));
+        }
+
+        assertThat(stateAfter(values("{'bikes':0}"))).isEqualTo("{'bikes':0} [few]");
+        assertThat(stateAfter(replayed(values("{'bikes':30}"), 0))).isEqualTo("{'bikes':30} []");
+        assertThat(stateAfter(values("{'bikes':0}"))).isEqualTo("{'bikes':0} [few]");
+        assertThat(stateAfter(values("{'bikes':9}"))).isEqualTo("{'bikes':9} []");
+        assertThat(stateAfter(replayed(values("{'bikes':1}"), 1))).isEqualTo("{'bikes':1} [few]");
+        assertThat(stateAfter(values("{'bikes':9}"))).isEqualTo("{'bikes':9} []");
+        assertThat(events()).containsExactly("raised", "cleared", "replayed raised");
+    }
+
+    /** Publishes a result of the aggregate of bikes, and describes that result and the alarms in the latest state. */
+    private String stateAfter(Publication.Builder result) throws Exception {
+        tracker.publish("van/7", result.setTopic(BIKES));
+        tracker.pass(ofSeconds(2));
+        EntityState state = requireNonNull(tracker.states().get("van/7"));
+        StatePayload shown = requireNonNull(new Values(state.getPayloads()).on(BIKES));
+        return UTF_8.decode(shown.getPayload()).toString().replace('"', '\'') + " "
+                + state.getAlarms().stream().map(StateAlarm::getRule).toList();
     }
 
     @Test
