@@ -146,8 +146,8 @@ public final class HistoryCommand {
         @Option(
                 names = "--max-age",
                 paramLabel = "DURATION",
-                description = "how long a level holds at most (default 1d), or how far outside the range the readings"
-                        + " of a counter are searched (default 7d)")
+                description = "how long a level holds at most (default 1d), or how far outside the range the nearest"
+                        + " readings of a counter are searched at least (default 7d)")
         private @Nullable String maxAge;
 
         @Option(

@@ -3,7 +3,9 @@ package io.hereabouts.history;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multimap;
 import com.google.common.collect.Multiset;
 import io.hereabouts.history.Timeline.Point;
 import io.hereabouts.model.cost.TooComplexException;
@@ -18,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,10 +43,17 @@ final class SeriesSearch {
             + " belongs to several counters, and the increase is wrong; select one with a topic filter";
 
     /**
-     * How many readings of a counter are needed before the range, to find its highest reading. Reading all since the
-     * last restart would make a query for one hour as expensive as one for a week.
+     * How many messages of an entity are read before the range, to find the highest reading of its counter. The search
+     * needs a bound, because a counter may never have restarted, and any earlier reading can be the highest. These are
+     * the readings of 69 days at one a minute.
      */
-    private static final int READINGS_BEFORE = 10;
+    private static final int LOOKBACK_PER_ENTITY = 100_000;
+
+    /** The same bound for all entities of a series together. Reading so many takes about a second. */
+    private static final int LOOKBACK_PER_SERIES = 250_000;
+
+    /** How many readings before the range are searched within {@code maxAge}, however many messages that takes. */
+    private static final int MIN_READINGS_BEFORE = 10;
 
     /** The first reading after the range ends its last increase, and the second tells whether the first is a fault. */
     private static final int READINGS_AFTER = 2;
@@ -64,6 +74,13 @@ final class SeriesSearch {
     private final Map<String, Timeline> timelines = new TreeMap<>();
     private final Map<String, String> sharedTopics = new HashMap<>();
     private int points;
+
+    /** Each entity's share of the messages that are read on one side of the range; 0 for a level. */
+    private int messagesPerEntity;
+
+    /** What is left of those shares on the current side; negative if the last window has exceeded them. */
+    private int messagesLeft;
+
     private boolean mixesCounters;
 
     SeriesSearch(
@@ -89,7 +106,11 @@ final class SeriesSearch {
             return reader.toSeries(kind, totals);
         }
         Duration maxAge = requireNonNullElse(measure.maxAge(), kind.defaultMaxAge());
-        addEntities(members(maxAge).stream().sorted().toList(), totals, maxAge, now);
+        List<EntityId> members = members(maxAge).stream().sorted().toList();
+        if (kind == SeriesKind.COUNTER && !members.isEmpty()) {
+            messagesPerEntity = Math.min(LOOKBACK_PER_ENTITY, LOOKBACK_PER_SERIES / members.size());
+        }
+        addEntities(members, totals, maxAge, now);
         Series series = reader.toSeries(kind, totals);
         return mixesCounters ? new Series(kind, series.steps(), Optional.of(MIXED_COUNTERS)) : series;
     }
@@ -117,18 +138,18 @@ final class SeriesSearch {
             if (kind == SeriesKind.LEVEL) {
                 timeline.addLevels(totals, maxAge.toMillis(), now.toEpochMilli());
             } else {
-                mixesCounters |= timeline.addIncreases(totals);
+                mixesCounters |= timeline.addIncreases(totals, messages.range());
             }
         }
     }
 
     private void readTimelines(List<EntityId> members, Duration maxAge) throws SQLException {
-        addPoints(messages.range(), members, segments);
-        for (boolean replayed : List.of(false, true)) {
-            Predicate<MessageSegment> some = segments.and(segment -> segment.replayed() == replayed);
-            addNearestPoints(members, some, maxAge.toMillis(), /* isBefore= */ true);
-            if (kind == SeriesKind.COUNTER) {
-                addNearestPoints(members, some, maxAge.toMillis(), /* isBefore= */ false);
+        addPoints(messages.range(), members, segments, reader, /* isOptional= */ false);
+        for (boolean isBefore : kind == SeriesKind.LEVEL ? List.of(true) : List.of(true, false)) {
+            messagesLeft = messagesPerEntity * members.size();
+            for (boolean replayed : List.of(false, true)) {
+                Predicate<MessageSegment> some = segments.and(segment -> segment.replayed() == replayed);
+                addPointsOutside(members, some, maxAge.toMillis(), isBefore);
             }
         }
     }
@@ -172,34 +193,82 @@ final class SeriesSearch {
     }
 
     /**
-     * Adds the last values before the range, or the first values after it, for each entity. The search reads windows of
-     * growing length, each only for the entities that still lack a value. Its cost therefore depends on the distance to
-     * these values, and never on the history beyond {@code maxAge}.
+     * Adds the points before the range, or after it, that decide the values inside it. The search reads windows of
+     * growing length, each only for the entities that still lack points.
+     *
+     * <p>A level needs its last value within {@code maxAge}. A counter needs all earlier readings and the next two, at
+     * any distance. When {@link #messagesLeft} is used up, a counter gets only its nearest readings within
+     * {@code maxAge}.
      */
-    private void addNearestPoints(List<EntityId> members, Predicate<MessageSegment> some, long maxAge, boolean isBefore)
+    private void addPointsOutside(List<EntityId> members, Predicate<MessageSegment> some, long maxAge, boolean isBefore)
             throws SQLException {
-        Instant from = messages.range().from();
-        Instant to = messages.range().to();
-        int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? READINGS_BEFORE : READINGS_AFTER;
+        long end = distanceToEnd(some, isBefore);
         Multiset<String> found = HashMultiset.create();
         Set<EntityId> lacking = new HashSet<>(members);
-        for (long near = 0; near < maxAge && !lacking.isEmpty(); ) {
-            long far = Math.min(maxAge, Math.max(FIRST_WINDOW_MILLIS, near * WINDOW_GROWTH));
-            TimeRange window = isBefore
-                    ? new TimeRange(from.minusMillis(far), from.minusMillis(near))
-                    : new TimeRange(to.plusMillis(near), to.plusMillis(far));
-            found.addAll(addPoints(window, lacking, some));
+        long near = 0;
+        while (messagesLeft > 0 && near < end && !lacking.isEmpty()) {
+            // The windows grow slowly, because the one that exceeds the bound is read in vain.
+            long far = near + Math.max(FIRST_WINDOW_MILLIS, near / WINDOW_GROWTH);
+            // Looking up an entity costs about as much as reading a message.
+            messagesLeft -= lacking.size();
+            // A text that was sent long ago is no reason for a warning.
+            MeasureReader values = near < maxAge ? reader : new MeasureReader(measure);
+            found.addAll(addPoints(window(near, far, isBefore), lacking, some, values, /* isOptional= */ true));
+            lacking.removeIf(entity -> !isBefore && found.count(entity.value()) >= READINGS_AFTER);
+            near = messagesLeft < 0 ? near : far;
+        }
+        int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? MIN_READINGS_BEFORE : READINGS_AFTER;
+        while (near < Math.min(end, maxAge)) {
             lacking.removeIf(entity -> found.count(entity.value()) >= needed);
+            if (lacking.isEmpty()) {
+                return;
+            }
+            long far = Math.min(maxAge, Math.max(FIRST_WINDOW_MILLIS, near * WINDOW_GROWTH));
+            found.addAll(addPoints(window(near, far, isBefore), lacking, some, reader, /* isOptional= */ false));
             near = far;
         }
     }
 
-    /** Adds the points of a range to the timelines, and counts by entity those that replace any earlier value. */
-    private Multiset<String> addPoints(TimeRange range, Collection<EntityId> entities, Predicate<MessageSegment> some)
+    /** Returns how many milliseconds the history extends before the range, or after it. */
+    private long distanceToEnd(Predicate<MessageSegment> some, boolean isBefore) throws SQLException {
+        TimeRange range = messages.range();
+        return MessageSegment.during(sql, TimeRange.ALL).stream()
+                .filter(some)
+                .mapToLong(segment -> isBefore
+                        ? segment.first().until(range.from(), ChronoUnit.MILLIS)
+                        : range.to().until(segment.last(), ChronoUnit.MILLIS) + 1)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the times between two distances from the range, in milliseconds. */
+    private TimeRange window(long near, long far, boolean isBefore) {
+        Instant from = messages.range().from();
+        Instant to = messages.range().to();
+        return isBefore
+                ? new TimeRange(from.minusMillis(far), from.minusMillis(near))
+                : new TimeRange(to.plusMillis(near), to.plusMillis(far));
+    }
+
+    /**
+     * Adds the points of a range to the timelines, and counts by entity those that replace any earlier value.
+     *
+     * @param isOptional whether the messages count against {@link #messagesLeft}. If they exceed it, no point is added.
+     */
+    private Multiset<String> addPoints(
+            TimeRange range,
+            Collection<EntityId> entities,
+            Predicate<MessageSegment> some,
+            MeasureReader values,
+            boolean isOptional)
             throws SQLException {
-        Multiset<String> replacing = HashMultiset.create();
+        Multimap<String, Point> read = ArrayListMultimap.create();
         new MessageSelection(range, List.copyOf(entities), null, null).scan(sql, scope, some, COLUMNS, row -> {
-            Point point = pointOf(row);
+            if (isOptional && --messagesLeft < 0) {
+                read.clear();
+                return false;
+            }
+            Point point = pointOf(row, values);
             if (point == null) {
                 return true;
             }
@@ -207,39 +276,42 @@ final class SeriesSearch {
                 throw new TooComplexException("a " + kind + " may have at most " + MAX_POINTS
                         + " values of one entity; choose a shorter range, or the kind sample");
             }
-            String entity = row.getString(5);
+            read.put(row.getString(5), point);
+            return true;
+        });
+        Multiset<String> replacing = HashMultiset.create();
+        read.forEach((entity, point) -> {
             timelines.computeIfAbsent(entity, id -> new Timeline()).add(point);
             if (point.replacesAny()) {
                 replacing.add(entity);
             }
-            return true;
         });
         return replacing;
     }
 
     /** Returns the effect of a message on its entity's value, or null if the message leaves the value as it is. */
-    private @Nullable Point pointOf(ResultSet row) throws SQLException {
+    private @Nullable Point pointOf(ResultSet row, MeasureReader values) throws SQLException {
         Area area = messages.area();
         if (area != null && row.getObject(2) == null) {
             // A message without a location sets no value in an area, but it can remove one.
-            Point point = pointAnywhereOf(row);
+            Point point = pointAnywhereOf(row, values);
             return point == null || point.hasValue() ? null : point;
         }
         return area == null || area.covers(new Location(row.getDouble(2), row.getDouble(3)))
-                ? pointAnywhereOf(row)
+                ? pointAnywhereOf(row, values)
                 : point(row, Double.NaN, null);
     }
 
-    private @Nullable Point pointAnywhereOf(ResultSet row) throws SQLException {
+    private @Nullable Point pointAnywhereOf(ResultSet row, MeasureReader values) throws SQLException {
         String topic = requireNonNull(row.getString(6));
         TopicFilter filter = messages.topic();
         if (filter != null && !filter.matches(topic)) {
             return null;
         }
         String json = jsonOf(row);
-        OptionalDouble value = json == null ? OptionalDouble.empty() : reader.valueOf(json);
+        OptionalDouble value = json == null ? OptionalDouble.empty() : values.valueOf(json);
         if (json != null && value.isPresent()) {
-            if (reader.passes(row.getString(5), topic, json)) {
+            if (values.passes(row.getString(5), topic, json)) {
                 return point(row, value.getAsDouble(), topic);
             }
             return kind == SeriesKind.LEVEL ? point(row, Double.NaN, null) : null;

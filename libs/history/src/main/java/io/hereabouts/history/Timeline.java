@@ -78,11 +78,13 @@ final class Timeline {
     /**
      * Adds the increases of a counter. Only a rise above the highest reading since the last restart counts, because a
      * meter can step back a little after a power cut. The counter has restarted if two readings in a row, or the last
-     * reading, are far below that highest reading. A single such reading is a fault, and is ignored.
+     * reading, are far below that highest reading. A single such reading is a fault, and is ignored, also if the
+     * entity then leaves the selected area.
      *
-     * @return whether a reading was lower than the one before, which had another topic name
+     * @return whether a reading was lower than the one before, which had another topic name, and the two readings
+     *     enclose a part of the range
      */
-    boolean addIncreases(StepTotals totals) {
+    boolean addIncreases(StepTotals totals, TimeRange range) {
         List<Point> counted = withoutReplaysAmongLivePoints();
         boolean isMixed = false;
         double highest = Double.NEGATIVE_INFINITY;
@@ -93,9 +95,13 @@ final class Timeline {
                 last = null;
                 continue;
             }
-            isMixed |= last != null && point.value < last.value && !Objects.equals(point.topic, last.topic);
+            isMixed |= last != null
+                    && point.value < last.value
+                    && !Objects.equals(point.topic, last.topic)
+                    && point.time >= range.from().toEpochMilli()
+                    && last.time < range.to().toEpochMilli();
             if (isFarBelow(point.value, highest)) {
-                if (hasRecovered(counted.subList(i + 1, counted.size()), highest)) {
+                if (i + 1 < counted.size() && !isFarBelow(counted.get(i + 1).value, highest)) {
                     continue;
                 }
                 highest = Math.min(0, point.value);
@@ -112,11 +118,6 @@ final class Timeline {
     /** Returns whether a reading is below nine tenths of the highest reading, which can be negative. */
     private static boolean isFarBelow(double reading, double highest) {
         return reading < highest && 10 * reading < 9 * highest;
-    }
-
-    /** Returns whether the first reading among the later points is near or above the highest reading again. */
-    private static boolean hasRecovered(List<Point> later, double highest) {
-        return later.stream().filter(Point::hasValue).limit(1).anyMatch(next -> !isFarBelow(next.value, highest));
     }
 
     /** Returns the points in order, without the replayed points that are between two live points. */

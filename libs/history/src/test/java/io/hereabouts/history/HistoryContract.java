@@ -553,6 +553,8 @@ abstract class HistoryContract {
         assertThat(series(0, 60, measure("kwh", COUNTER, null), new Steps(Duration.ofDays(1), ZoneOffset.UTC))
                         .warning())
                 .hasValueSatisfying(text -> assertThat(text).contains("several counters"));
+        assertThat(series(3, 60, measure("kwh", COUNTER, null), HOURS).warning().orElse(""))
+                .doesNotContain("several counters");
     }
 
     @Test
@@ -573,27 +575,41 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldReadNoMessagesBeyondTheNearestValuesOrTheMaxAge() throws Exception {
+    void shouldReadALevelOnlyBackToItsLastValueAndWarnOfNoTextBeyondTheMaxAge() throws Exception {
         Partition log = new Partition();
         // A series warns if it reads one of the texts.
         for (int day = 1; day < 90; day++) {
             report(log, "fleet/7", -1_440 * day, "{'near': '1'}");
-            report(log, "fleet/7", 1_440 * day, "{'near': '1'}");
-            report(log, "fleet/7", -1_440 * (day + 7), "{'far': '1'}");
+            report(log, "fleet/7", -1_440 * (day + 9), "{'far': '1'}");
         }
-        for (int i = 0; i < 10; i++) {
-            report(log, "fleet/7", -30 - i, "{'near': 0}");
-            report(log, "fleet/7", 90 + i, "{'near': 8}");
-        }
+        report(log, "fleet/7", -30, "{'near': 8}");
         log.recordWith(FLEET);
 
-        assertThat(series(0, 60, measure("near", COUNTER, Duration.ofDays(90)), HOURS))
-                .isEqualTo(new Series(COUNTER, List.of(new CounterStep(NOON, 4)), Optional.empty()));
+        assertThat(series(0, 60, measure("near", LEVEL, Duration.ofDays(90)), HOURS))
+                .isEqualTo(new Series(LEVEL, List.of(new LevelStep(NOON, 8, 8, 8, 3_600)), Optional.empty()));
         assertThat(series(0, 60, measure("far", COUNTER, null), HOURS).warning())
                 .isEmpty();
-        assertThat(series(0, 60, measure("far", COUNTER, Duration.ofDays(9)), HOURS)
+        assertThat(series(0, 60, measure("far", COUNTER, Duration.ofDays(11)), HOURS)
                         .warning())
                 .isPresent();
+    }
+
+    @Test
+    void shouldShareTheBoundOnEarlierReadingsAmongTheEntitiesOfASeries() throws Exception {
+        Partition log = new Partition();
+        log.add(day(-1), VAN, fix("fleet/meter", day(-300), 1, "{\"kwh\": 1050}"));
+        for (int minute = -10; minute <= 0; minute++) {
+            report(log, "fleet/meter", minute, "{'kwh': 1000}");
+        }
+        report(log, "fleet/meter", 60, "{'kwh': 1001}");
+        log.recordWith(FLEET);
+        List<EntityId> many = new ArrayList<>(List.of(EntityId.of(VAN)));
+        IntStream.range(0, 8_000).forEach(i -> many.add(EntityId.of("meter/" + i)));
+        Measure kwh = measure("kwh", COUNTER, null);
+
+        assertThat(series(0, 60, kwh, HOURS).steps()).containsExactly(new CounterStep(NOON, 0));
+        var all = new MessageSelection(new TimeRange(NOON, minute(60)), many, null, null);
+        assertThat(queries.series(all, kwh, HOURS, day(99)).steps()).containsExactly(new CounterStep(NOON, 1));
     }
 
     @Test
@@ -610,18 +626,42 @@ abstract class HistoryContract {
 
         int compared = 0;
         for (int i = 0; i < 80; i++) {
-            SeriesOracle.Question question = oracle.ask(random);
-            List<Step> expected = oracle.answer(question);
-            assertThat(queries.limitedTo(question.scope())
-                            .series(question.messages(), question.measure(), question.steps(), question.now())
-                            .steps())
-                    .as("%s", question)
-                    .usingRecursiveComparison()
-                    .withEqualsForType((a, b) -> Math.abs(a - b) < 1e-9, Double.class)
-                    .isEqualTo(expected);
-            compared += expected.size();
+            compared += assertSameSeries(oracle, oracle.ask(random)).size();
         }
         assertThat(compared).isGreaterThan(300);
+    }
+
+    @Test
+    void shouldGiveEachHourOfACounterTheSameIncreaseAloneAsWithinALongerRange() throws Exception {
+        SeriesOracle oracle = new SeriesOracle(NOON);
+        Partition log = new Partition();
+        for (SeriesOracle.Sent sent : oracle.sendMeter(new Random(7))) {
+            Instant time = minute(sent.minute());
+            log.add(time, sent.entity(), fix(sent.topic(), time, sent.lon(), sent.payload()));
+        }
+        log.recordWith(FLEET);
+
+        List<Step> hours = assertSameSeries(oracle, oracle.askMeter(0, 30));
+        for (int hour = 0; hour < 30; hour++) {
+            assertThat(answer(oracle.askMeter(hour, hour + 1))).containsExactly(hours.get(hour));
+        }
+    }
+
+    private List<Step> answer(SeriesOracle.Question question) throws HistoryException {
+        return queries.limitedTo(question.scope())
+                .series(question.messages(), question.measure(), question.steps(), question.now())
+                .steps();
+    }
+
+    /** Asserts that the history answers a question as the oracle does, and returns the history's answer. */
+    private List<Step> assertSameSeries(SeriesOracle oracle, SeriesOracle.Question question) throws HistoryException {
+        List<Step> steps = answer(question);
+        assertThat(steps)
+                .as("%s", question)
+                .usingRecursiveComparison()
+                .withEqualsForType((a, b) -> Math.abs(a - b) < 1e-9, Double.class)
+                .isEqualTo(oracle.answer(question));
+        return steps;
     }
 
     /** Adds a live message of the van, whose JSON is written with single quotes. */

@@ -66,6 +66,36 @@ final class SeriesOracle {
         return sent.get(sent.size() - 1);
     }
 
+    /**
+     * Makes the readings of a meter, which has long steps back, single faults, restarts and pauses. The meter is the
+     * first entity, and all its readings are live.
+     */
+    List<Sent> sendMeter(Random random) {
+        int value = 10_000;
+        for (int minute = 0; minute < MINUTES; minute += random.nextInt(50) == 0 ? 90 : 1 + random.nextInt(3)) {
+            int luck = random.nextInt(200);
+            value = luck == 0 ? value / 2 : luck < 4 ? value - value / 50 : value + random.nextInt(8);
+            int reading = luck > 195 ? 0 : value;
+            sent.add(new Sent(
+                    ENTITIES.get(0), "fleet/a", minute, 1, false, "{\"e\": {\"v\": " + reading + "}}", reading));
+        }
+        return sent;
+    }
+
+    /** Asks for the increases of the meter in hours. Its pauses are longer than the {@code maxAge}. */
+    Question askMeter(int fromHour, int toHour) {
+        return new Question(
+                EntityScope.ALL,
+                new MessageSelection(
+                        new TimeRange(at(60 * fromHour), at(60 * toHour)),
+                        List.of(EntityId.of(ENTITIES.get(0))),
+                        null,
+                        null),
+                new Measure("e.v", SeriesKind.COUNTER, Duration.ofMinutes(30), null, null),
+                new Steps(Duration.ofHours(1), ZoneOffset.UTC),
+                at(MINUTES));
+    }
+
     Question ask(Random random) {
         int from = random.nextInt(MINUTES + 50) - 50;
         boolean hasArea = random.nextInt(4) == 0;
@@ -105,7 +135,7 @@ final class SeriesOracle {
                     .filter(each -> each.entity.equals(entity))
                     .sorted(Comparator.comparingInt(Sent::minute))
                     .toList();
-            List<Sent> readings = readings(question, own, from - maxAge, to + maxAge);
+            List<Sent> readings = readings(question, own);
             for (int minute = from; minute < to; minute++) {
                 List<Double> values =
                         isLevel ? level(question, own, minute, maxAge) : increases(question, readings, minute);
@@ -150,9 +180,8 @@ final class SeriesOracle {
         return List.of();
     }
 
-    private static List<Sent> readings(Question question, List<Sent> own, int from, int to) {
+    private static List<Sent> readings(Question question, List<Sent> own) {
         List<Sent> all = own.stream()
-                .filter(each -> from <= each.minute && each.minute < to)
                 .filter(each -> isOutside(question, each) || (isOnTopic(question, each) && passes(question, each)))
                 .toList();
         List<Sent> counted = new ArrayList<>();
@@ -170,7 +199,7 @@ final class SeriesOracle {
         List<Double> parts = new ArrayList<>();
         List<Integer> sinceRestart = new ArrayList<>();
         Sent first = null;
-        for (int i = 0; i < readings.size(); i++) {
+        for (int i = 0; i < readings.size() && (first == null || first.minute <= minute); i++) {
             Sent second = readings.get(i);
             if (isOutside(question, second)) {
                 first = null;
@@ -178,9 +207,8 @@ final class SeriesOracle {
             }
             int highest = sinceRestart.stream().reduce(0, Math::max);
             List<Boolean> areLow = readings.subList(i, readings.size()).stream()
-                    .filter(each -> !isOutside(question, each))
                     .limit(2)
-                    .map(each -> Objects.requireNonNull(each.value) < highest * 9 / 10.0)
+                    .map(each -> !isOutside(question, each) && Objects.requireNonNull(each.value) < highest * 9 / 10.0)
                     .toList();
             if (areLow.equals(List.of(true, false))) {
                 continue;
