@@ -7,6 +7,7 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -64,10 +65,12 @@ public final class FeedItem {
      *
      * @param polledAt when the feed has last confirmed the item; the event time if the mapping has no {@code time}
      */
-    public RecordMapper.Mapped publication(RowMapping mapping, UserPropertyNames names, long polledAt, long now) {
+    public RecordMapper.Mapped publication(
+            RowMapping mapping, FeedMark mark, UserPropertyNames names, long polledAt, long now) {
         String id = UUID.randomUUID().toString().replace("-", "");
         ReplayedReading reading = ReplayedReading.of(derived, metadata().time().orElse(polledAt), 0, 0, id, payload());
-        Publication publication = reading.publication(mapping, RecordMapper.PUBLISHER, List.of(), names, now);
+        Publication publication =
+                reading.publication(mapping, RecordMapper.PUBLISHER, List.of(mark.toProperty()), names, now);
         return new RecordMapper.Mapped(reading.entity(), publication, reading.isNoFix());
     }
 }

@@ -31,7 +31,6 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
-import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.time.InstantSource;
@@ -402,7 +401,7 @@ final class PublicationReader {
     private List<UserProperty> forwardedProperties(ApplicationMessage message) {
         List<UserProperty> forwarded = new ArrayList<>(0);
         for (UserProperty property : message.properties().all()) {
-            if (reserved.contains(property.getName()) || ClearedContent.isEncodedIn(property)) {
+            if (reserved.contains(property.getName()) || UserPropertyNames.isInternal(property.getName())) {
                 metrics.stripped(1);
             } else if (!property.getName().equals(names.entity())) {
                 forwarded.add(property);

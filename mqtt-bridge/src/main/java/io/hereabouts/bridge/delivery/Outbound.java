@@ -4,7 +4,6 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.subscription.Constraint;
@@ -72,7 +71,8 @@ public sealed interface Outbound {
             for (UserProperty property : publication.getUserProperties()) {
                 // A publisher must not be able to forge messages-lost. Edges strip that name from a PUBLISH, but a
                 // publication may have been written straight to Kafka.
-                if (!property.getName().equals(names.messagesLost()) && !ClearedContent.isEncodedIn(property)) {
+                if (!property.getName().equals(names.messagesLost())
+                        && !UserPropertyNames.isInternal(property.getName())) {
                     each.accept(property.getName(), property.getValue());
                 }
             }

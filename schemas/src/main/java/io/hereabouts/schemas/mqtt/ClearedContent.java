@@ -28,7 +28,7 @@ public record ClearedContent(List<UserProperty> properties, @Nullable ByteBuffer
     private static final int PROPERTY_BYTES = 128;
 
     /** The name of the user property with the payload in Base64. */
-    private static final String PAYLOAD = "$hereabouts/cleared";
+    private static final String PAYLOAD = UserPropertyNames.INTERNAL + "cleared";
 
     /** The prefix of the names of the cleared message's own user properties. */
     private static final String PROPERTY = PAYLOAD + "/";
@@ -72,15 +72,10 @@ public record ClearedContent(List<UserProperty> properties, @Nullable ByteBuffer
         }
     }
 
-    /** Returns whether a user property is part of the encoded content, and so must not be sent to subscribers. */
-    public static boolean isEncodedIn(UserProperty property) {
-        return property.getName().startsWith(PAYLOAD);
-    }
-
     /** Returns the user properties of an empty publication, with this content in place of any other. */
     public List<UserProperty> addTo(List<UserProperty> own) {
         List<UserProperty> all = new ArrayList<>(own);
-        all.removeIf(ClearedContent::isEncodedIn);
+        all.removeIf(each -> each.getName().startsWith(PAYLOAD));
         String base64 = payload == null
                 ? ""
                 : StandardCharsets.US_ASCII

@@ -20,6 +20,9 @@ public final class UserPropertyNames {
      */
     public static final String RETAINED_FULL = "retained-full";
 
+    /** The beginning of the names of internal user properties. */
+    static final String INTERNAL = "$hereabouts/";
+
     private final String prefix;
 
     // These names are built once, because they are needed for every publication.
@@ -203,5 +206,13 @@ public final class UserPropertyNames {
     @Override
     public int hashCode() {
         return prefix.hashCode();
+    }
+
+    /**
+     * Returns whether a user property is only for the processes of Hereabouts. Edges neither accept such a property
+     * from a publisher nor send it to a subscriber.
+     */
+    public static boolean isInternal(String name) {
+        return name.startsWith(INTERNAL);
     }
 }

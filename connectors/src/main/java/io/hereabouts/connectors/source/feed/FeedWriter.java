@@ -24,6 +24,7 @@ import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -263,8 +264,11 @@ final class FeedWriter implements AutoCloseable {
                     PublicationSink.command(RecordMapper.PUBLISHER, TrackerTopics.FORGET, "")
                             .build());
         }
-        for (FeedItem item : changes.toPublish()) {
-            item.publication(mapping, names, polledAt, now).sendTo(sink);
+        for (FeedItem item : changes.changed()) {
+            item.publication(mapping, FeedMark.CHANGE, names, polledAt, now).sendTo(sink);
+        }
+        for (FeedItem item : changes.refreshed()) {
+            item.publication(mapping, FeedMark.REFRESH, names, polledAt, now).sendTo(sink);
         }
         sink.flush();
     }

@@ -12,6 +12,7 @@ import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.rules.guess.ListRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.testkit.fuzz.InputLimits;
 import java.time.Duration;
@@ -79,7 +80,7 @@ class FeedAnswerFuzzTest {
                 try {
                     for (FeedItem item :
                             FeedListing.of(mapping, answer, NOW).items().values()) {
-                        assertThat(item.publication(mapping, UserPropertyNames.DEFAULT, NOW, NOW))
+                        assertThat(item.publication(mapping, FeedMark.CHANGE, UserPropertyNames.DEFAULT, NOW, NOW))
                                 .isNotNull();
                     }
                 } catch (FeedListing.UnusableException refused) {
