@@ -11,6 +11,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
@@ -106,6 +107,16 @@ public final class FanOut {
         Publication publication = message.publication();
         if (TrackerTopics.forgets(publication.getTopic())) {
             return exitsOfForgotten(message, detected);
+        }
+        if (message.isRefresh() && !handles.isEmpty()) {
+            // Only an event is news, such as the first enter for a new subscription, or a dwell.
+            return expand(
+                    List.of(),
+                    message,
+                    included,
+                    detected.stream()
+                            .filter(each -> each.event() != Event.INSIDE)
+                            .toList());
         }
         List<Subscription> unshared = new ArrayList<>(handles.size());
         List<Recipient> recipients = new ArrayList<>();

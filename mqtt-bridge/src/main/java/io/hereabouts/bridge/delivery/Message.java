@@ -13,6 +13,7 @@ import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.MqttStrings;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -82,6 +83,11 @@ public record Message(
         if (!holds) {
             throw new IllegalArgumentException("has " + otherwise);
         }
+    }
+
+    /** Returns whether the message only confirms an unchanged item of a feed, which subscribers already have. */
+    public boolean isRefresh() {
+        return FeedMark.of(publication) == FeedMark.REFRESH;
     }
 
     public boolean hasEntity() {

@@ -120,7 +120,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
      */
     @Override
     public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
-        if (groups.isEmpty()) {
+        if (groups.isEmpty() || routed.message().isRefresh()) {
             return handles;
         }
         EdgeId edge = subscriptions.edge();

@@ -1,13 +1,16 @@
 package io.hereabouts.connectors.source.feed;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.FeedListing.UnusableException;
 import io.hereabouts.connectors.replay.RowMapping;
-import io.hereabouts.connectors.source.feed.PublishedItems.Changes;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.fetch.FetchException;
 import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.runtime.fetch.HttpResource.Answer;
@@ -15,6 +18,7 @@ import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,15 +29,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Polls an HTTP feed on a thread of its own, and keeps the published items equal to those that the feed has last
  * listed. While the feed fails, nothing is published or removed, so its items age. Thread-safe.
  */
 final class FeedSource implements Connector {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FeedSource.class);
 
     private static final HttpResource.Limits LIMITS = new HttpResource.Limits(32 << 20, Duration.ofSeconds(60));
     private static final Duration KAFKA_RETRY = Duration.ofSeconds(1);
@@ -44,6 +52,7 @@ final class FeedSource implements Connector {
 
     private final FeedSourceConfig config;
     private final FeedWriter writer;
+    private final RulesFollower rules;
     private final PollSchedule schedule;
     private final Counter polls;
     private final Counter failedPolls;
@@ -53,14 +62,17 @@ final class FeedSource implements Connector {
     private final Counter bad;
     private final Thread thread = DaemonThreads.named("hereabouts-feed").newThread(this::run);
     private final CompletableFuture<String> end = new CompletableFuture<>();
+    private final Semaphore ruleChanges = new Semaphore(0);
     private volatile @Nullable Poll last;
     private volatile @Nullable String feedProblem = "waiting for the first answer";
     private volatile @Nullable String kafkaProblem = "publishing the first answer";
     private boolean isReported;
+    private List<String> ruleWarnings = List.of();
 
-    private FeedSource(FeedSourceConfig config, FeedWriter writer, MeterRegistry metrics) {
+    private FeedSource(FeedSourceConfig config, FeedWriter writer, RulesFollower rules, MeterRegistry metrics) {
         this.config = config;
         this.writer = writer;
+        this.rules = rules;
         this.schedule = new PollSchedule(config.every());
         this.polls = metrics.counter("hereabouts.source.feed.polls", "outcome", "ok");
         this.failedPolls = metrics.counter("hereabouts.source.feed.polls", "outcome", "failed");
@@ -70,25 +82,26 @@ final class FeedSource implements Connector {
         this.bad = metrics.counter("hereabouts.source.feed.items", "outcome", "bad");
     }
 
-    static FeedSource launch(FeedSourceConfig config, FeedWriter writer, MeterRegistry metrics) {
-        FeedSource source = new FeedSource(config, writer, metrics);
+    static FeedSource launch(FeedSourceConfig config, FeedWriter writer, RulesFollower rules, MeterRegistry metrics) {
+        FeedSource source = new FeedSource(config, writer, rules, metrics);
         Gauge.builder("hereabouts.source.feed.up", () -> source.feedProblem == null ? 1 : 0)
                 .register(metrics);
         Gauge.builder("hereabouts.source.feed.listed", source::listed).register(metrics);
+        rules.onChange(source.ruleChanges::release);
         source.thread.start();
         return source;
     }
 
     private void run() {
-        try (writer) {
+        try (rules;
+                writer) {
             while (true) {
                 Duration wait = poll();
                 long nextPoll = System.nanoTime() + wait.toNanos();
                 do {
                     Poll usable = feedProblem == null ? last : null;
-                    long untilDue =
-                            usable == null ? Long.MAX_VALUE : publish(usable).toNanos();
-                    TimeUnit.NANOSECONDS.sleep(Math.min(untilDue, nextPoll - System.nanoTime()));
+                    long untilDue = usable == null ? Long.MAX_VALUE : MILLISECONDS.toNanos(publish(usable));
+                    var unused = ruleChanges.tryAcquire(Math.min(untilDue, nextPoll - System.nanoTime()), NANOSECONDS);
                 } while (nextPoll - System.nanoTime() > 0);
             }
         } catch (InterruptedException closed) {
@@ -138,35 +151,43 @@ final class FeedSource implements Connector {
         return schedule.afterFailure(retryAfter);
     }
 
-    /** Publishes what has changed or is due. Returns the time after which this must be repeated. */
-    private Duration publish(Poll poll) throws ConnectorException, InterruptedException {
+    /** Publishes what has changed or is due. Returns the milliseconds after which this must be repeated. */
+    private long publish(Poll poll) throws ConnectorException, InterruptedException {
         long now = System.currentTimeMillis();
+        Freshness freshness = Freshness.of(rules.current().rules());
+        warnOnce(freshness.warnings(poll.listing, schedule.interval()));
         try {
-            Changes changes = writer.apply(poll.listing, poll.mapping, poll.time, now);
-            published.increment(changes.changed().size() + changes.refreshed().size());
-            changed.increment(changes.changed().size());
+            FeedChanges changes = writer.apply(poll.listing, poll.mapping, freshness, poll.time, now);
+            published.increment(changes.updates().size());
+            changed.increment(changes.items(FeedMark.CHANGE).size());
             removed.increment(changes.removed().size());
             if (!isReported) {
                 report(poll, changes);
             }
             kafkaProblem = null;
-            return Duration.ofMillis(writer.published().nextRefresh(poll.listing, now) - now);
+            return writer.published().nextRefresh(poll.listing, freshness, poll.time, now) - System.currentTimeMillis();
         } catch (SinkFailedException e) {
             kafkaProblem = e.getMessage();
-            return KAFKA_RETRY;
+            return KAFKA_RETRY.toMillis();
         }
     }
 
-    private void report(Poll poll, Changes changes) {
+    private void warnOnce(List<String> warnings) {
+        warnings.stream().filter(warning -> !ruleWarnings.contains(warning)).forEach(LOG::warn);
+        ruleWarnings = warnings;
+    }
+
+    private void report(Poll poll, FeedChanges changes) {
         FeedListing listing = poll.listing;
         isReported = true;
         bad.increment(listing.bad());
         polls.increment();
         config.out()
                 .accept(Timestamps.format(poll.time) + " listed " + listed() + ", changed "
-                        + changes.changed().size() + ", removed "
+                        + changes.items(FeedMark.CHANGE).size() + ", removed "
                         + changes.removed().size() + ", bad " + listing.bad()
                         + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")")
+                        + (changes.goneBack() == 0 ? "" : ", time gone back " + changes.goneBack())
                         + schedule.longerTtl()
                                 .map(ttl -> "; the feed's ttl delays the next poll by " + ttl.toSeconds() + " s")
                                 .orElse(""));
@@ -195,7 +216,7 @@ final class FeedSource implements Connector {
 
     @Override
     public Optional<String> dead() {
-        return Optional.ofNullable(end.getNow(null));
+        return Optional.ofNullable(end.getNow(null)).or(rules::dead);
     }
 
     @Override

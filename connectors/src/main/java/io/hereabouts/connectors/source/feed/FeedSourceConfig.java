@@ -4,9 +4,11 @@ import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.fetch.HttpResource;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,7 +37,18 @@ public record FeedSourceConfig(
     @Override
     public Connector launch(StackSettings settings, TopicCatalogue topics, MeterRegistry metrics)
             throws InvalidSettingsException {
-        return FeedSource.launch(this, new FeedWriter(id, settings, topics), metrics);
+        RulesFollower rules = new RulesFollower(
+                Settings.kafka(settings),
+                "hereabouts-source-rules",
+                topics,
+                Settings.descriptorLimits(settings),
+                outcome -> {});
+        try {
+            return FeedSource.launch(this, new FeedWriter(id, settings, topics), rules, metrics);
+        } catch (InvalidSettingsException | RuntimeException e) {
+            rules.close();
+            throw e;
+        }
     }
 
     /**

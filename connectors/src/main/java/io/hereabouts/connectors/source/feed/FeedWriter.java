@@ -2,15 +2,10 @@ package io.hereabouts.connectors.source.feed;
 
 import com.google.common.collect.Maps;
 import io.hereabouts.connectors.ConnectorException;
-import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.KafkaPublications;
-import io.hereabouts.connectors.source.feed.PublishedItems.Changes;
-import io.hereabouts.connectors.source.feed.PublishedItems.Entry;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.TopicReader;
@@ -19,13 +14,9 @@ import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.mqtt.FeedMark;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.io.IOException;
@@ -35,7 +26,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -108,7 +98,10 @@ final class FeedWriter implements AutoCloseable {
         try {
             RetainedKey item = RetainedKey.parse(key[1].getBytes(StandardCharsets.UTF_8));
             published.put(
-                    item, record.value() == null ? null : JsonMappers.TOLERANT.readValue(record.value(), Entry.class));
+                    item,
+                    record.value() == null
+                            ? null
+                            : JsonMappers.TOLERANT.readValue(record.value(), PublishedItem.class));
         } catch (UndecodableException | IOException e) {
             LOG.warn("Skipping the record at offset {} of Kafka topic {}: {}", record.offset(), topic, e.getMessage());
         }
@@ -130,13 +123,13 @@ final class FeedWriter implements AutoCloseable {
      * @throws SinkFailedException if Kafka has failed; the call can then be repeated, also with another listing
      * @throws ConnectorException if another source with the same id has started, or Kafka has lost stored items
      */
-    Changes apply(FeedListing listing, RowMapping mapping, long polledAt, long now)
+    FeedChanges apply(FeedListing listing, RowMapping mapping, Freshness freshness, long polledAt, long now)
             throws SinkFailedException, ConnectorException, InterruptedException {
         try {
             requireOwnership();
             warnOfOtherSources(listing);
-            Changes changes = published.changesTo(listing, now);
-            write(changes, mapping, polledAt, now);
+            FeedChanges changes = published.changesTo(listing, freshness, polledAt, now);
+            write(changes, mapping, now);
             return changes;
         } catch (InterruptException e) {
             throw new InterruptedException(e.getMessage());
@@ -157,7 +150,8 @@ final class FeedWriter implements AutoCloseable {
      * @param mapping decides whether retained messages are cleared
      */
     int removeAll(RowMapping mapping, long now) throws SinkFailedException, ConnectorException, InterruptedException {
-        Changes changes = apply(new FeedListing(Map.of(), 0, Set.of(), null), mapping, now, now);
+        FeedChanges changes =
+                apply(new FeedListing(Map.of(), 0, Set.of(), null), mapping, Freshness.WITHOUT_RULES, now, now);
         try {
             send(id, null).get();
         } catch (KafkaException | ExecutionException e) {
@@ -177,24 +171,14 @@ final class FeedWriter implements AutoCloseable {
         }
     }
 
-    private void write(Changes changes, RowMapping mapping, long polledAt, long now)
+    private void write(FeedChanges changes, RowMapping mapping, long now)
             throws SinkFailedException, IOException, ExecutionException, InterruptedException {
-        Map<RetainedKey, @Nullable Entry> inDoubt = new HashMap<>();
-        Map<RetainedKey, @Nullable Entry> done = new HashMap<>();
-        for (FeedItem item : changes.toPublish()) {
-            Entry entry = Entry.of(item, now);
-            done.put(item.key(), mapping.retain() ? entry.withPayload(item.payload()) : entry);
-        }
-        changes.changed()
-                .forEach(item -> inDoubt.put(item.key(), Entry.of(item, now).inDoubt()));
-        changes.removed().forEach((key, last) -> {
-            inDoubt.put(key, last.inDoubt());
-            done.put(key, null);
-        });
+        Map<RetainedKey, @Nullable PublishedItem> inDoubt = changes.inDoubt(now);
+        Map<RetainedKey, @Nullable PublishedItem> done = changes.done(mapping, now);
         if (!done.isEmpty()) {
             inDoubt.forEach(published::put);
             store(inDoubt);
-            publish(changes, mapping, polledAt, now);
+            publish(changes.publications(mapping, names, now));
             store(done);
             done.forEach(published::put);
         }
@@ -226,10 +210,10 @@ final class FeedWriter implements AutoCloseable {
         hasCheckedOtherSources = true;
     }
 
-    private void store(Map<RetainedKey, @Nullable Entry> entries)
+    private void store(Map<RetainedKey, @Nullable PublishedItem> entries)
             throws IOException, ExecutionException, InterruptedException {
         List<Future<?>> writes = new ArrayList<>();
-        for (Map.Entry<RetainedKey, @Nullable Entry> each : entries.entrySet()) {
+        for (Map.Entry<RetainedKey, @Nullable PublishedItem> each : entries.entrySet()) {
             String key = id + '\0' + new String(each.getKey().bytes(), StandardCharsets.UTF_8);
             writes.add(send(
                     key, each.getValue() == null ? null : JsonMappers.TOLERANT.writeValueAsBytes(each.getValue())));
@@ -246,48 +230,14 @@ final class FeedWriter implements AutoCloseable {
         return producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value));
     }
 
-    private void publish(Changes changes, RowMapping mapping, long polledAt, long now)
-            throws SinkFailedException, InterruptedException {
+    private void publish(List<RecordMapper.Mapped> publications) throws SinkFailedException, InterruptedException {
         if (sink == null) {
             sink = sinks.open();
         }
-        // Removals come first, so that the new ids of a feed fit into the tracker's limits.
-        for (Map.Entry<RetainedKey, Entry> removed : changes.removed().entrySet()) {
-            if (mapping.retain()) {
-                sink.sendWithoutFix(
-                        EntityId.of(removed.getKey().entity()), clearing(removed.getKey(), removed.getValue()));
-            }
-        }
-        for (String entity : changes.forgotten()) {
-            sink.send(
-                    EntityId.of(entity),
-                    PublicationSink.command(RecordMapper.PUBLISHER, TrackerTopics.FORGET, "")
-                            .build());
-        }
-        for (FeedItem item : changes.changed()) {
-            item.publication(mapping, FeedMark.CHANGE, names, polledAt, now).sendTo(sink);
-        }
-        for (FeedItem item : changes.refreshed()) {
-            item.publication(mapping, FeedMark.REFRESH, names, polledAt, now).sendTo(sink);
+        for (RecordMapper.Mapped publication : publications) {
+            publication.sendTo(sink);
         }
         sink.flush();
-    }
-
-    /** Returns the empty publication that clears a retained item, with the item's last place and content. */
-    private Publication clearing(RetainedKey key, Entry last) {
-        Publication.Builder clearing = PublicationSink.command(RecordMapper.PUBLISHER, key.topic(), "")
-                .setRetain(true)
-                .setUserProperties(last.content().addTo(List.of()));
-        if (last.lon() != null && last.lat() != null) {
-            // The location is no fix, because the item is no longer there.
-            clearing.setLocation(new ReportedLocation(new Location(last.lon(), last.lat()))
-                    .dated(OptionalLong.of(ReportedLocation.NOT_MEASURED))
-                    .toRecord(/* shown= */ false));
-        }
-        if (last.geofence() != null) {
-            clearing.setGeofence(last.geofence());
-        }
-        return clearing.build();
     }
 
     @Override

@@ -53,8 +53,13 @@ final class PollSchedule {
         return Optional.of(ttl).filter(asked -> asked.compareTo(every) > 0);
     }
 
+    /** Returns the wait between two polls that succeed. */
+    Duration interval() {
+        return Collections.max(List.of(every, ttl));
+    }
+
     Duration afterSuccess() {
-        last = Collections.max(List.of(every, ttl));
+        last = interval();
         return last;
     }
 

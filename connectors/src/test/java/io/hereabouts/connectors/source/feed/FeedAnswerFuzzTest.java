@@ -80,7 +80,13 @@ class FeedAnswerFuzzTest {
                 try {
                     for (FeedItem item :
                             FeedListing.of(mapping, answer, NOW).items().values()) {
-                        assertThat(item.publication(mapping, FeedMark.CHANGE, UserPropertyNames.DEFAULT, NOW, NOW))
+                        assertThat(item.publication(
+                                        mapping,
+                                        FeedMark.CHANGE,
+                                        NOW,
+                                        item.payloadWithNulls(List.of("lost")),
+                                        UserPropertyNames.DEFAULT,
+                                        NOW))
                                 .isNotNull();
                     }
                 } catch (FeedListing.UnusableException refused) {

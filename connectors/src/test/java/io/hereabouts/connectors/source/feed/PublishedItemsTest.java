@@ -1,17 +1,29 @@
 package io.hereabouts.connectors.source.feed;
 
+import static io.hereabouts.schemas.mqtt.FeedMark.CHANGE;
+import static io.hereabouts.schemas.mqtt.FeedMark.REFRESH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.FeedListing.UnusableException;
+import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.replay.RowMapping;
-import io.hereabouts.connectors.source.feed.PublishedItems.Changes;
-import io.hereabouts.connectors.source.feed.PublishedItems.Entry;
+import io.hereabouts.rules.RuleSet;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,11 +40,16 @@ class PublishedItemsTest {
             location: {lon: item.lon, lat: item.lat}
             time: 'has(item.t) ? item.t : payload.t'
             expires: item.end
-            fields: {load: item.load}
+            fields: {load: item.load, speed: item.speed}
             """;
 
+    private final RowMapping mapping = RowMapping.parseForFeed(MAPPING);
     private final PublishedItems published = new PublishedItems();
+    private Freshness freshness = Freshness.WITHOUT_RULES;
     private long now = 1_800_000_000_000L;
+    private long lagMillis;
+
+    PublishedItemsTest() throws Exception {}
 
     @Test
     void shouldPublishAnItemWhenItsFieldsItsPositionOrItsOwnTimeChange() throws Exception {
@@ -40,25 +57,102 @@ class PublishedItemsTest {
                 + " {id: 5, t: 1800000000}");
         now += 30_000;
 
-        Changes changes = poll("{id: 1, load: 2}, {id: 2, lon: 8, lat: 50}, {id: 3, t: 1800000030}, {id: 4, x: 2},"
+        FeedChanges changes = poll("{id: 1, load: 2}, {id: 2, lon: 8, lat: 50}, {id: 3, t: 1800000030}, {id: 4, x: 2},"
                 + " {id: 5, t: 1800000000}, {id: 6}");
 
-        assertThat(entities(changes.toPublish())).containsExactlyInAnyOrder("van/1", "van/2", "van/3", "van/6");
+        assertThat(entities(changes.items(CHANGE))).containsExactlyInAnyOrder("van/1", "van/2", "van/3", "van/6");
         assertThat(changes.removed()).isEmpty();
     }
 
     @Test
-    void shouldPublishAnUnchangedItemEveryFiveMinutesWithTheTimeThatTheMappingReads() throws Exception {
+    void shouldRefreshAnItemEveryFourMinutesWithItsOwnTimeOrThatOfThePoll() throws Exception {
         String vans = "{id: 1}, {id: 2, t: 1700000000}";
         poll(vans);
-        assertThat(published.nextRefresh(listing(vans), now)).isEqualTo(now + 300_000);
-        now += 299_000;
-        assertThat(poll(vans).toPublish()).isEmpty();
+        assertThat(published.nextRefresh(listing(vans), freshness, now, now)).isEqualTo(now + 240_000);
+        now += 239_000;
+        assertThat(poll(vans).updates()).isEmpty();
         now += 1_000;
 
-        assertThat(poll(vans).refreshed())
-                .map(item -> item.metadata().time().orElseThrow())
-                .containsExactly(1_700_000_000_000L, now);
+        assertThat(sent(poll(vans)))
+                .extracting(Publication::getEventTime, FeedMark::of, Publication::getRetain)
+                .containsExactly(tuple(1_700_000_000_000L, REFRESH, false), tuple(now, REFRESH, false));
+    }
+
+    /** The feed's time lags by so many seconds. If the lag is negative, that time never changes. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15, 100, 3_600, -1})
+    void shouldKeepAListedItemFreshForTheRulesAndItsTimesInOrder(int lag) throws Exception {
+        useRules(
+                """
+                silence: {quiet: {topic: 'vans/1/#', after: 45}}
+                aggregates: {sum: {topic: 'vans/2/#', collection: c, max-age: 45}}
+                collections: {c: {geofences: {stages: [{categories: [site]}]}}}""");
+        long start = now;
+        long polledAt = now;
+        Map<String, Long> times = new HashMap<>();
+        Map<String, Long> arrivals = new HashMap<>();
+        for (int second = 0; second < 600; second++, now += 1_000) {
+            polledAt = second % 30 == 0 ? now : polledAt;
+            lagMillis = now - (lag < 0 ? start : polledAt - 1_000L * lag);
+            FeedListing listing = listing("{id: 1}, {id: 3}, {id: 2, load: " + (polledAt - start) / 120_000 + "}");
+            for (int pass = 0; pass < 2; pass++) {
+                for (Publication each : sent(apply(listing, polledAt))) {
+                    assertThat(each.getEventTime()).isGreaterThanOrEqualTo(times.getOrDefault(each.getTopic(), 0L));
+                    times.put(each.getTopic(), each.getEventTime());
+                    arrivals.put(each.getTopic(), now);
+                }
+            }
+            assertThat(published.nextRefresh(listing, freshness, polledAt, now)).isGreaterThan(now);
+            assertThat(arrivals.get("vans/1/none")).isGreaterThan(now - 45_000);
+            assertThat(times.get("vans/2/none")).isGreaterThan(now - 45_000);
+        }
+        assertThat(arrivals.get("vans/3/none")).as("no rule applies").isLessThan(now - 45_000);
+    }
+
+    @Test
+    void shouldWarnOfTheRulesForItsItemsThatTheIntervalCannotMeet() throws Exception {
+        useRules("silence: {a: {after: 120}, b: {after: 121}, c: {topic: 'buses/#', after: 10}}");
+
+        assertThat(freshness.warnings(listing("{id: 1}"), Duration.ofSeconds(120)))
+                .singleElement(STRING)
+                .contains("every 120 s", "silence.a.after of 120 s");
+    }
+
+    @Test
+    void shouldPublishNullForAFieldThatAnItemHasLostEvenIfItsTimeWentBack() throws Exception {
+        poll("{id: 1, t: 1799999990, speed: 30}, {id: 2, t: 1799999990}");
+
+        FeedChanges late = poll("{id: 1, t: 1799999980}, {id: 2, t: 1799999990}");
+        FeedChanges next = poll("{id: 1, t: 1799999995}, {id: 2, t: 1799999995}");
+
+        assertThat(List.of(late.goneBack(), next.goneBack())).containsExactly(1, 0);
+        assertThat(payloads(next)).containsExactly("{'load':0,'speed':null}", "{'load':0}");
+        assertThat(payloads(poll("{id: 1, speed: 1.5}, {id: 2, t: 1799999995}")))
+                .containsExactly("{'load':0,'speed':1.5}");
+    }
+
+    @Test
+    void shouldRemoveTheValuesOnTheOldTopicNameOfAnItem() throws Exception {
+        poll("{id: 1, route: 7, t: 1799999990, speed: 30}");
+
+        FeedChanges changes = poll("{id: 1, route: 8, t: 1799999995}");
+
+        assertThat(payloads(changes)).containsExactly("", "{'load':null,'speed':null}", "{'load':0}");
+        assertThat(sent(changes).get(1))
+                .extracting(Publication::getTopic, Publication::getEventTime, FeedMark::of)
+                .containsExactly("vans/1/7", 1_799_999_990_000L, REFRESH);
+    }
+
+    @Test
+    void shouldRemoveTheFieldsThatAnItemOfVersion410MayHaveLost() throws Exception {
+        FeedItem item = listing("{id: 1}").items().values().iterator().next();
+        String stored = "{\"fingerprint\": %d, \"publishedAt\": %d}".formatted(item.fingerprint(), now - 300_000);
+        published.put(item.key(), JsonMappers.TOLERANT.readValue(stored, PublishedItem.class));
+
+        FeedChanges changes = poll("{id: 1}");
+
+        assertThat(changes.items(REFRESH)).hasSize(1);
+        assertThat(payloads(changes)).containsExactly("{'load':0,'speed':null}");
     }
 
     @Test
@@ -66,7 +160,7 @@ class PublishedItemsTest {
         poll("{id: 1}, {id: 2, route: 7}, {id: 3}, {id: 4, end: 1800000010}, {id: 5}, {id: 6}");
         now += 30_000;
 
-        Changes changes =
+        FeedChanges changes =
                 poll("{id: 2, route: 8}, {id: 3, lon: 500, lat: 0}, {id: 4, end: 1800000010}, {id: 5, end: \"soon\"},"
                         + " {id: 6, t: false}, {load: 1}");
 
@@ -106,10 +200,9 @@ class PublishedItemsTest {
 
     @Test
     void shouldPublishAnItemAgainWhoseLastWriteIsInDoubt() throws Exception {
-        FeedItem item = poll("{id: 1}").changed().get(0);
-        published.put(item.key(), Entry.of(item, now).inDoubt());
+        poll("{id: 1}").inDoubt(now).forEach(published::put);
 
-        assertThat(entities(poll("{id: 1}").changed())).containsExactly("van/1");
+        assertThat(entities(poll("{id: 1}").items(CHANGE))).containsExactly("van/1");
     }
 
     @ParameterizedTest
@@ -132,15 +225,35 @@ class PublishedItemsTest {
 
     private FeedListing listing(String items) throws Exception {
         String vans = items.replace("{id: ", "{load: 0, id: ");
-        String json = ("{t: " + now / 1_000 + ", vans: [" + vans + "]}").replaceAll("([a-z]+): ", "\"$1\": ");
-        return FeedListing.of(RowMapping.parseForFeed(MAPPING), json.getBytes(UTF_8), now);
+        String json =
+                ("{t: " + (now - lagMillis) / 1_000 + ", vans: [" + vans + "]}").replaceAll("([a-z]+): ", "\"$1\": ");
+        return FeedListing.of(mapping, json.getBytes(UTF_8), now);
     }
 
-    private Changes poll(String vans) throws Exception {
-        Changes changes = published.changesTo(listing(vans), now);
-        changes.toPublish().forEach(item -> published.put(item.key(), Entry.of(item, now)));
-        changes.removed().keySet().forEach(key -> published.put(key, null));
+    private void useRules(String yaml) throws Exception {
+        freshness = Freshness.of(RuleSet.parse(yaml, DescriptorLimits.DEFAULT));
+    }
+
+    private FeedChanges poll(String vans) throws Exception {
+        return apply(listing(vans), now);
+    }
+
+    private FeedChanges apply(FeedListing listing, long polledAt) {
+        FeedChanges changes = published.changesTo(listing, freshness, polledAt, now);
+        changes.done(mapping, now).forEach(published::put);
         return changes;
+    }
+
+    private List<Publication> sent(FeedChanges changes) {
+        return changes.publications(mapping, UserPropertyNames.DEFAULT, now).stream()
+                .map(RecordMapper.Mapped::publication)
+                .toList();
+    }
+
+    private List<String> payloads(FeedChanges changes) {
+        return sent(changes).stream()
+                .map(each -> UTF_8.decode(each.getPayload()).toString().replace('"', '\''))
+                .toList();
     }
 
     private static List<String> entities(List<FeedItem> items) {

@@ -1,0 +1,123 @@
+package io.hereabouts.connectors.source.feed;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.connectors.replay.FeedItem;
+import io.hereabouts.connectors.replay.RecordMapper;
+import io.hereabouts.connectors.replay.RecordMapper.Mapped;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must be written to make the published items equal to a listing. Times are milliseconds since 1970.
+ *
+ * @param updates the items that are new, have changed, or are due for a refresh
+ * @param removed the items that are no longer listed, or have ended
+ * @param forgotten the entities that have no item left
+ * @param goneBack the number of listed items whose time is older than it has been
+ */
+record FeedChanges(
+        List<ItemUpdate> updates, Map<RetainedKey, PublishedItem> removed, Set<String> forgotten, int goneBack) {
+
+    List<FeedItem> items(FeedMark mark) {
+        return updates.stream()
+                .filter(update -> update.mark() == mark)
+                .map(ItemUpdate::item)
+                .toList();
+    }
+
+    /** Returns what must be stored before the {@link #publications} are sent. */
+    Map<RetainedKey, @Nullable PublishedItem> inDoubt(long now) {
+        Map<RetainedKey, @Nullable PublishedItem> entries = new HashMap<>();
+        removed.forEach((key, last) -> entries.put(key, last.inDoubt()));
+        for (ItemUpdate update : updates) {
+            if (update.mark() == FeedMark.CHANGE) {
+                entries.put(
+                        update.item().key(),
+                        update.toPublished(/* isRetained= */ false, now).inDoubt());
+            }
+        }
+        return entries;
+    }
+
+    /** Returns what must be stored after Kafka has acknowledged the publications. A removed item has null. */
+    Map<RetainedKey, @Nullable PublishedItem> done(RowMapping mapping, long now) {
+        Map<RetainedKey, @Nullable PublishedItem> entries = new HashMap<>();
+        removed.keySet().forEach(key -> entries.put(key, null));
+        updates.forEach(update -> entries.put(update.item().key(), update.toPublished(mapping.retain(), now)));
+        return entries;
+    }
+
+    /** Returns the publications in order. Removals come first, so that new ids fit into the tracker's limits. */
+    List<Mapped> publications(RowMapping mapping, UserPropertyNames names, long now) {
+        List<Mapped> publications = new ArrayList<>();
+        removed.forEach((key, last) -> {
+            EntityId entity = EntityId.of(key.entity());
+            if (mapping.retain()) {
+                publications.add(new Mapped(entity, clearing(key, last), /* isNoFix= */ true));
+            }
+            // The latest state has no values of a message with a geofence.
+            if (!forgotten.contains(key.entity()) && last.fields() != null && last.geofence() == null) {
+                publications.add(
+                        new Mapped(entity, lossOfFields(key, last.fields(), last.time()), /* isNoFix= */ true));
+            }
+        });
+        for (String entity : forgotten) {
+            Publication forget = command(TrackerTopics.FORGET, "").build();
+            publications.add(new Mapped(EntityId.of(entity), forget, /* isNoFix= */ false));
+        }
+        for (ItemUpdate each : updates) {
+            publications.add(each.item().publication(mapping, each.mark(), each.time(), each.payload(), names, now));
+        }
+        return publications;
+    }
+
+    /** Returns the empty publication that clears a retained item, with the item's last place and content. */
+    private static Publication clearing(RetainedKey key, PublishedItem last) {
+        Publication.Builder clearing = command(key.topic(), "")
+                .setRetain(true)
+                .setUserProperties(last.content().addTo(List.of()));
+        if (last.lon() != null && last.lat() != null) {
+            // The location is no fix, because the item is no longer there.
+            clearing.setLocation(new ReportedLocation(new Location(last.lon(), last.lat()))
+                    .dated(OptionalLong.of(ReportedLocation.NOT_MEASURED))
+                    .toRecord(/* shown= */ false));
+        }
+        if (last.geofence() != null) {
+            clearing.setGeofence(last.geofence());
+        }
+        return clearing.build();
+    }
+
+    /**
+     * Returns the publication that removes the values of an item whose entity has other items, as a bus does when its
+     * topic name changes with its route. It has the time of these values, so that it hides no newer ones.
+     */
+    private static Publication lossOfFields(RetainedKey key, List<String> fields, long time) {
+        ObjectNode nulls = JsonMappers.PLAIN.createObjectNode();
+        fields.forEach(nulls::putNull);
+        return command(key.topic(), nulls.toString())
+                .setEventTime(time)
+                .setUserProperties(List.of(FeedMark.REFRESH.toProperty()))
+                .build();
+    }
+
+    private static Publication.Builder command(String topic, String payload) {
+        return PublicationSink.command(RecordMapper.PUBLISHER, topic, payload);
+    }
+}

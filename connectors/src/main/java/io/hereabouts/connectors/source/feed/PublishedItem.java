@@ -1,0 +1,38 @@
+package io.hereabouts.connectors.source.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.hereabouts.schemas.mqtt.ClearedContent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a source knows about the last publication of an item. The place and the payload are kept so that the item's
+ * removal reaches the same subscribers. The Kafka topic {@code feeds} stores this record as JSON. Times are
+ * milliseconds since 1970, and are 0 if version 4.1.0 did not store them.
+ *
+ * @param fingerprint null while a write is under way, so that the item counts as changed after a failure
+ * @param time the event time of the publication
+ * @param newestRead the newest time that the mapping has read for the item
+ * @param fields the fields that the item has, followed by those that it has lost; null if they are unknown
+ * @param payload null if it is unknown, is too large for {@link ClearedContent}, or is not retained
+ */
+record PublishedItem(
+        @Nullable Long fingerprint,
+        long publishedAt,
+        long time,
+        long newestRead,
+        @Nullable List<String> fields,
+        @Nullable Double lon,
+        @Nullable Double lat,
+        @Nullable String geofence,
+        @Nullable String payload) {
+
+    ClearedContent content() {
+        return payload == null ? ClearedContent.UNKNOWN : ClearedContent.of(List.of(), UTF_8.encode(payload));
+    }
+
+    PublishedItem inDoubt() {
+        return new PublishedItem(null, publishedAt, time, newestRead, fields, lon, lat, geofence, payload);
+    }
+}
