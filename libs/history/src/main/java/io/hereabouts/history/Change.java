@@ -19,6 +19,7 @@ sealed interface Change {
      *     negative if the message has a fix
      * @param json the payload if it is JSON
      * @param rawPayload any other payload
+     * @param isRefresh whether the message only says that a feed still lists an unchanged item
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.
     record Message(
@@ -32,7 +33,8 @@ sealed interface Change {
             @Nullable Location location,
             String topic,
             @Nullable String json,
-            byte @Nullable [] rawPayload)
+            byte @Nullable [] rawPayload,
+            boolean isRefresh)
             implements Change {
 
         static final List<String> COLUMNS = List.of(

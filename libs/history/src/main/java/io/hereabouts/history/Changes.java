@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
+import io.hereabouts.history.MessageSegment.Kind;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.geofence.Location;
@@ -17,6 +18,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -105,8 +107,10 @@ final class Changes {
         Location location = WillHeader.isIn(record.headers()) || Fixes.isBorrowed(publication, names)
                 ? null
                 : locationOf(publication);
+        FeedMark mark = FeedMark.of(publication);
+        Kind kind = !reading.isLive() ? Kind.REPLAYED : mark == null ? Kind.LIVE : Kind.FEED;
         return new Change.Message(
-                MessageSegment.Key.of(rules, arrived, !reading.isLive()),
+                MessageSegment.Key.of(rules, arrived, kind),
                 entityOf(record),
                 timeOf(Timestamps.inRange(reading.time())),
                 reading.identity(),
@@ -116,7 +120,8 @@ final class Changes {
                 location,
                 publication.getTopic(),
                 json,
-                json == null ? payload : null);
+                json == null ? payload : null,
+                mark == FeedMark.REFRESH);
     }
 
     /** The result of an aggregate is complete, so it hides the earlier results whatever their fields. */

@@ -48,6 +48,9 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
 
     void createSegment(Sql sql, String table) throws SQLException;
 
+    /** Creates a table with the columns of a segment, which has no key, and is in none of the views. */
+    void createSegmentOfDuplicates(Sql sql, String table) throws SQLException;
+
     void dropSegment(Sql sql, String table) throws SQLException;
 
     /** Returns the name of the hidden column by which a row is found at once, within one statement. */

@@ -72,7 +72,7 @@ final class Erasures {
         setPending(sql, requests, false);
         int limit = ROWS_PER_STEP / requests.size();
         int total = 0;
-        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.all(sql)) {
             int deleted;
             do {
                 if (total >= ROWS_PER_STEP) {

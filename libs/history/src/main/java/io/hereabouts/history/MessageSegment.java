@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -23,31 +24,54 @@ import java.util.stream.Collectors;
 record MessageSegment(
         long id,
         List<TopicFilter> filters,
-        boolean replayed,
+        Kind kind,
         boolean hasShapes,
         Instant first,
         Instant last,
         Instant lastArrived) {
 
+    private static final String OVERLAPS = "last_time >= ? AND first_time < ?";
+
+    /** The origin of the messages in a segment. The names are stored. */
+    enum Kind {
+        LIVE,
+
+        /** Replays are kept apart, so that a live segment covers few event times, and most queries can skip it. */
+        REPLAYED,
+
+        /** The items of HTTP feeds, each reading with its first arrival. */
+        FEED,
+
+        /** Further arrivals of the readings of feeds. Only past states read them; see {@link FeedArrivals}. */
+        FEED_DUPLICATES;
+
+        boolean isOfFeed() {
+            return this == FEED || this == FEED_DUPLICATES;
+        }
+    }
+
     /**
-     * Selects the segment of a message. Replayed messages have segments of their own, so that a segment of live
-     * messages covers few event times, and most queries can skip it.
+     * Selects the segment of a message.
      *
      * @param day the first day of arrival, in days since 1970 in UTC
      */
-    record Key(long day, List<HistoryRule> rules, boolean replayed) {
+    record Key(long day, List<HistoryRule> rules, Kind kind) {
 
         /** A rule that keeps more days than this has segments of several days, because each table slows the views. */
         private static final int MAX_SEGMENTS = 100;
 
         private static final long SECONDS_PER_DAY = Duration.ofDays(1).toSeconds();
 
-        static Key of(List<HistoryRule> rules, Instant arrived, boolean replayed) {
+        static Key of(List<HistoryRule> rules, Instant arrived, Kind kind) {
             int days = 1;
             for (HistoryRule rule : rules) {
                 days = Math.max(days, (rule.keepDays() + MAX_SEGMENTS - 1) / MAX_SEGMENTS);
             }
-            return new Key(arrived.getEpochSecond() / SECONDS_PER_DAY / days * days, rules, replayed);
+            return new Key(arrived.getEpochSecond() / SECONDS_PER_DAY / days * days, rules, kind);
+        }
+
+        boolean replayed() {
+            return kind == Kind.REPLAYED;
         }
 
         String filters() {
@@ -56,25 +80,47 @@ record MessageSegment(
 
         /** Returns a text that identifies the segment, and that orders segments by their day. */
         String name() {
-            return LocalDate.ofEpochDay(day) + (replayed ? " replayed" : " live") + " with shapes "
+            return LocalDate.ofEpochDay(day) + " " + kind.name().toLowerCase(Locale.ROOT) + " with shapes "
                     + Sha256.shortHex(filters());
         }
     }
 
-    /** Returns the segments that may have messages with these event times, ordered by their earliest event time. */
+    static List<MessageSegment> all(Sql sql) throws SQLException {
+        return where(sql, "true");
+    }
+
+    /** Returns the segments that may have readings with these event times, ordered by their earliest event time. */
     static List<MessageSegment> during(Sql sql, TimeRange range) throws SQLException {
+        return where(sql, "kind <> 'FEED_DUPLICATES' AND " + OVERLAPS, range.from(), range.to());
+    }
+
+    /** Returns the segments that a past state reads: those of feeds by their arrivals, and others by event times. */
+    static List<MessageSegment> ofStateDuring(Sql sql, TimeRange range) throws SQLException {
+        String condition = "CASE WHEN kind IN ('FEED', 'FEED_DUPLICATES') THEN last_arrived >= ? AND first_arrived < ?"
+                + " ELSE " + OVERLAPS + " END";
+        return where(sql, condition, range.from(), range.to(), range.from(), range.to());
+    }
+
+    private static List<MessageSegment> where(Sql sql, String condition, Object... values) throws SQLException {
+        String columns = "id, topic_filters, replayed, kind, has_shapes, first_time, last_time, last_arrived";
         return sql.list(
-                new Select("id, topic_filters, replayed, has_shapes, first_time, last_time, last_arrived", "segments")
-                        .where("last_time >= ? AND first_time < ?", range.from(), range.to())
-                        .then("ORDER BY first_time"),
+                new Select(columns, "segments").where(condition, values).then("ORDER BY first_time"),
                 row -> new MessageSegment(
                         row.getLong(1),
                         row.getString(2).lines().map(TopicFilter::parse).toList(),
-                        row.getBoolean(3),
-                        row.getBoolean(4),
-                        sql.time(row, 5),
+                        row.getBoolean(3) ? Kind.REPLAYED : Kind.valueOf(row.getString(4)),
+                        row.getBoolean(5),
                         sql.time(row, 6),
-                        sql.time(row, 7)));
+                        sql.time(row, 7),
+                        sql.time(row, 8)));
+    }
+
+    boolean replayed() {
+        return kind == Kind.REPLAYED;
+    }
+
+    boolean isOfFeed() {
+        return kind.isOfFeed();
     }
 
     static String table(long id) {

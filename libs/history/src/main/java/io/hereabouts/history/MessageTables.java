@@ -1,82 +1,93 @@
 package io.hereabouts.history;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
 import io.hereabouts.history.Change.Message;
+import io.hereabouts.history.MessageSegment.Kind;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Writes the {@link MessageSegment}s. Each reading is in exactly one segment, that of its latest arrival. A replay does
- * not replace a reading that has arrived live. Stateless.
+ * not replace a reading that has arrived live, and the items of feeds follow {@link FeedArrivals}. Stateless.
  */
 final class MessageTables {
 
     private MessageTables() {}
 
     static void insert(Sql sql, List<Message> messages) throws SQLException {
-        Map<MessageSegment.Key, Rows> bySegment = new HashMap<>();
-        for (Message message : Erasures.withoutErased(sql, messages)) {
-            bySegment.computeIfAbsent(message.segment(), Rows::new).add(message);
-        }
+        Map<MessageSegment.Key, List<Message>> bySegment =
+                Erasures.withoutErased(sql, messages).stream().collect(Collectors.groupingBy(Message::segment));
         // The days are written in order, so that the later of two duplicates remains.
-        for (Rows rows : bySegment.values().stream()
-                .sorted(Comparator.comparing(each -> each.key.name()))
+        for (MessageSegment.Key key : bySegment.keySet().stream()
+                .sorted(Comparator.comparing(MessageSegment.Key::name))
                 .toList()) {
-            insert(sql, rows);
+            List<Message> rows = requireNonNull(bySegment.get(key));
+            if (key.kind() == Kind.FEED) {
+                FeedArrivals.insert(sql, key, rows);
+            } else {
+                insert(sql, key, rows);
+            }
         }
     }
 
-    /** The new messages of one segment. They are grouped by entity, so that the index and a track need fewer pages. */
-    private static final class Rows {
-
-        private final MessageSegment.Key key;
-        private final Map<String, List<Message>> byEntity = new HashMap<>();
-        private final LongSummaryStatistics times = new LongSummaryStatistics();
-        private long lastArrived;
-
-        Rows(MessageSegment.Key key) {
-            this.key = key;
+    /** Adds messages to a segment. They are grouped by entity, so that the index and a track need fewer pages. */
+    static void insert(Sql sql, MessageSegment.Key key, List<Message> rows) throws SQLException {
+        if (rows.isEmpty()) {
+            return;
         }
-
-        void add(Message message) {
-            byEntity.computeIfAbsent(message.entity(), entity -> new ArrayList<>())
-                    .add(message);
-            times.accept(message.time().toEpochMilli());
-            lastArrived = Math.max(lastArrived, message.arrived().toEpochMilli());
-        }
-    }
-
-    private static void insert(Sql sql, Rows rows) throws SQLException {
-        List<Message> messages = new ArrayList<>();
-        rows.byEntity.values().forEach(messages::addAll);
-        Instant first = Instant.ofEpochMilli(rows.times.getMin());
-        Instant last = Instant.ofEpochMilli(rows.times.getMax());
-        Instant arrived = Instant.ofEpochMilli(rows.lastArrived);
-        long id = findOrCreate(sql, rows.key, messages.get(0));
+        List<Message> messages = new ArrayList<>(rows.size());
+        rows.stream().collect(Collectors.groupingBy(Message::entity)).values().forEach(messages::addAll);
+        long id = findOrCreate(sql, key, messages.get(0));
         sql.dialect().load(sql, MessageSegment.table(id), messages);
-        for (MessageSegment other : MessageSegment.during(sql, new TimeRange(first, last.plusMillis(1)))) {
+        List<Instant> times = Lists.transform(rows, Message::time);
+        if (key.kind() != Kind.FEED_DUPLICATES) {
+            TimeRange range =
+                    new TimeRange(Collections.min(times), Collections.max(times).plusMillis(1));
+            deleteDuplicates(sql, key, id, range, messages);
+        }
+        long bytes = messages.stream().mapToLong(SizeLimit::bytesOf).sum();
+        // These statements come last, because they lock the segment's row against the other recorders.
+        sql.update("UPDATE segments SET bytes = bytes + ? WHERE id = ?", bytes, id);
+        extend(sql, id, "time", times);
+        extend(sql, id, "arrived", Lists.transform(rows, Message::arrived));
+    }
+
+    /** Leaves each of the messages that were added to a segment in only one segment. */
+    private static void deleteDuplicates(Sql sql, MessageSegment.Key key, long id, TimeRange range, List<Message> added)
+            throws SQLException {
+        for (MessageSegment other : MessageSegment.during(sql, range)) {
             if (other.id() != id) {
                 List<Message> candidates =
-                        messages.stream().filter(other::mayContain).toList();
-                if (rows.key.replayed() && !other.replayed()) {
+                        added.stream().filter(other::mayContain).toList();
+                if (key.replayed() && !other.replayed()) {
                     deleteIfIn(sql, MessageSegment.table(id), other.table(), candidates);
                 } else {
                     delete(sql, other.table(), candidates);
                 }
             }
         }
-        long bytes = messages.stream().mapToLong(SizeLimit::bytesOf).sum();
-        // These statements come last, because they lock the segment's row against the other recorders.
-        sql.update("UPDATE segments SET bytes = bytes + ? WHERE id = ?", bytes, id);
-        sql.update("UPDATE segments SET first_time = ? WHERE id = ? AND first_time > ?", first, id, first);
-        sql.update("UPDATE segments SET last_time = ? WHERE id = ? AND last_time < ?", last, id, last);
-        sql.update("UPDATE segments SET last_arrived = ? WHERE id = ? AND last_arrived < ?", arrived, id, arrived);
+    }
+
+    /** Extends the range that the table {@code segments} has for a column of a segment. */
+    private static void extend(Sql sql, long id, String column, List<Instant> times) throws SQLException {
+        Instant first = Collections.min(times);
+        Instant last = Collections.max(times);
+        sql.update(
+                "UPDATE segments SET first_%1$s = ? WHERE id = ? AND first_%1$s > ?".formatted(column),
+                first,
+                id,
+                first);
+        sql.update(
+                "UPDATE segments SET last_%1$s = ? WHERE id = ? AND last_%1$s < ?".formatted(column), last, id, last);
     }
 
     private static long findOrCreate(Sql sql, MessageSegment.Key key, Message any) throws SQLException {
@@ -86,21 +97,32 @@ final class MessageTables {
             return existing.get(0);
         }
         int inserted = sql.update(
-                "INSERT INTO segments (name, topic_filters, replayed, first_time, last_time, last_arrived, has_shapes)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, true) ON CONFLICT DO NOTHING",
+                "INSERT INTO segments (name, topic_filters, replayed, kind, first_time, last_time, first_arrived,"
+                        + " last_arrived, has_shapes) VALUES (?, ?, ?, ?, ?, ?, ?, ?, true) ON CONFLICT DO NOTHING",
                 key.name(),
                 key.filters(),
                 key.replayed(),
+                key.kind().name(),
                 any.time(),
                 any.time(),
+                any.arrived(),
                 any.arrived());
         long id = sql.list(find, row -> row.getLong(1)).get(0);
         if (inserted > 0) {
-            String table = MessageSegment.table(id);
-            sql.dialect().createSegment(sql, table);
-            sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, time, kafka_offset)".formatted(table));
+            create(sql, MessageSegment.table(id), key.kind());
         }
         return id;
+    }
+
+    private static void create(Sql sql, String table, Kind kind) throws SQLException {
+        if (kind == Kind.FEED_DUPLICATES) {
+            sql.dialect().createSegmentOfDuplicates(sql, table);
+            sql.update("CREATE INDEX %1$s_by_reading ON %1$s (entity, time, hash, arrived)".formatted(table));
+        } else {
+            sql.dialect().createSegment(sql, table);
+        }
+        String order = kind.isOfFeed() ? "time, arrived, kafka_offset" : "time, kafka_offset";
+        sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, %2$s)".formatted(table, order));
     }
 
     /** Deletes the duplicates of these messages from a segment. */
@@ -120,7 +142,7 @@ final class MessageTables {
     /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */
     static boolean dropExpired(Sql sql, Instant now) throws SQLException {
         List<Recording> recordings = Recording.all(sql);
-        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.all(sql)) {
             if (recordings.stream()
                     .filter(recording -> segment.filters().contains(recording.filter()))
                     .allMatch(recording -> segment.lastArrived().isBefore(recording.keptSince(now)))) {

@@ -150,6 +150,11 @@ final class PostgisDialect implements Dialect {
     }
 
     @Override
+    public void createSegmentOfDuplicates(Sql sql, String table) throws SQLException {
+        sql.update("CREATE TABLE " + table + " (LIKE messages, shape integer)");
+    }
+
+    @Override
     public String rowId() {
         return "ctid";
     }

@@ -39,8 +39,11 @@ final class Removals {
      * an older message, which would otherwise reappear in past states. Returns false if there was none to delete.
      */
     static boolean deleteEarly(Sql sql, Instant before) throws SQLException {
-        Instant end = sql.list(new Select("first_time", "segments"), row -> sql.time(row, 1)).stream()
-                .reduce(before, Comparators::min);
+        Instant end =
+                sql
+                        .list(new Select("coalesce(first_arrived, first_time)", "segments"), row -> sql.time(row, 1))
+                        .stream()
+                        .reduce(before, Comparators::min);
         return EventTables.delete(sql, "removals", "arrived < ?", end);
     }
 
@@ -52,7 +55,7 @@ final class Removals {
                 (WITH listed (id) AS (%s) SELECT id,
                     (SELECT max(arrived) FROM removals WHERE is_prefix = false AND entity = id AND arrived <= ?) AS arrived
                 FROM listed) found"""
-                        .formatted(Sql.rows(entities.size()));
+                        .formatted(Sql.rows(entities.size(), 1));
         List<Object> values = new ArrayList<>(entities);
         values.add(at);
         sql.scan(new Select("id, arrived", ofEach, values).where("arrived IS NOT NULL"), row -> {

@@ -102,7 +102,7 @@ final class SizeLimit {
             }
             return true;
         }
-        for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+        for (MessageSegment segment : MessageSegment.all(sql)) {
             if (segments.contains(segment.id())) {
                 MessageTables.drop(sql, segment);
                 Recording.markDeleted(

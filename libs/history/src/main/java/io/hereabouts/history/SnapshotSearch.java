@@ -9,6 +9,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateAlarm;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the state of entities at a past time, in one transaction. Not thread-safe.
@@ -42,6 +44,9 @@ import java.util.function.BiConsumer;
  * messages would be too many. The search therefore reads the last message of each {@linkplain Change.Message#shape
  * shape}, which it finds by jumping through an index. Its cost depends on the entities and their shapes, and not on the
  * number of their messages.
+ *
+ * <p>The message of a device counts from its event time, even if it has arrived later. The item of a feed counts from
+ * its arrival, and so do its alarms and visits, because the feed has listed it from then on, whatever its own time.
  */
 final class SnapshotSearch {
 
@@ -72,6 +77,9 @@ final class SnapshotSearch {
 
     private record Source(String entity, boolean isReplayed) {}
 
+    private record Recorded(
+            Source source, String topic, ByteBuffer payload, @Nullable Location location, Measured measured) {}
+
     private final Sql sql;
     private final EntityScope scope;
     private final SnapshotSelection selection;
@@ -79,6 +87,12 @@ final class SnapshotSearch {
 
     /** The states of the entities that are being read. */
     private final Map<Source, RecordedState> states = new HashMap<>();
+
+    /** The items of feeds that have been read, but are not in the states yet. */
+    private final List<Recorded> unsortedItems = new ArrayList<>();
+
+    /** Those of the entities being read that are items of a feed. */
+    private final Set<String> items = new HashSet<>();
 
     private Map<String, Instant> removals = Map.of();
     private final Set<String> incomplete = new HashSet<>();
@@ -134,17 +148,24 @@ final class SnapshotSearch {
     private void read(Map<MessageSegment, Set<String>> plan, List<String> entities) throws SQLException {
         states.clear();
         incomplete.clear();
+        items.clear();
         removals = Removals.last(sql, entities, selection.at());
         for (Map.Entry<MessageSegment, Set<String>> segment : plan.entrySet()) {
             readMessages(
                     segment.getKey(),
                     entities.stream().filter(segment.getValue()::contains).toList());
         }
+        addItems();
         readOlderFixes(entities);
-        readAlerts(entities);
+        List<String> devices =
+                entities.stream().filter(each -> !items.contains(each)).toList();
+        readAlerts(devices, new Kinds("events", ALERT, IS_ALERT, Order.EVENT_TIME));
+        // A late event says what has happened in the past, and has never been in the latest state.
+        readAlerts(List.copyOf(items), new Kinds("events", ALERT, IS_ALERT + " AND NOT late", Order.EVENT_ARRIVAL));
         EntityId inside = selection.inside();
         if (inside != null) {
-            readVisits(entities, inside.value());
+            readVisits(devices, inside.value(), /* byArrival= */ false);
+            readVisits(List.copyOf(items), inside.value(), /* byArrival= */ true);
         }
     }
 
@@ -156,7 +177,7 @@ final class SnapshotSearch {
     private Map<MessageSegment, Set<String>> listEntities() throws SQLException {
         Map<MessageSegment, Set<String>> plan = new LinkedHashMap<>();
         int listed = 0;
-        for (MessageSegment segment : MessageSegment.during(sql, range)) {
+        for (MessageSegment segment : MessageSegment.ofStateDuring(sql, range)) {
             Set<String> entities = new HashSet<>();
             for (EntityPattern pattern : scope.patternsWithin(selection.entities())) {
                 entities.addAll(entitiesOf(segment, pattern, MAX_ENTITIES + 1 - listed - entities.size()));
@@ -165,7 +186,8 @@ final class SnapshotSearch {
             if (listed > MAX_ENTITIES) {
                 throw new TooComplexException(
                         "the history from " + range.from() + " to " + selection.at() + " has more than " + MAX_ENTITIES
-                                + " entities (an entity counts once for each day and history rule)");
+                                + " entities (an entity counts once for each day and history rule, and the item of a feed"
+                                + " up to twice)");
             }
             plan.put(segment, entities);
         }
@@ -187,7 +209,7 @@ final class SnapshotSearch {
     private void readMessages(MessageSegment segment, List<String> entities) throws SQLException {
         Set<String> withoutShapes = new HashSet<>(segment.hasShapes() ? List.of() : entities);
         if (segment.hasShapes() && !entities.isEmpty()) {
-            Kinds shapes = new Kinds(segment.table(), "shape", "true", "kafka_offset");
+            Kinds shapes = Kinds.shapes(segment, "true");
             Select last = lastOfEach(shapes, MESSAGE_COLUMNS + ", listed_id, number", entities, range.from());
             sql.scan(last.then("ORDER BY kafka_offset"), row -> {
                 addMessage(segment, row);
@@ -205,7 +227,8 @@ final class SnapshotSearch {
     /** Reads the older messages of the entities that have no fix in the range, but have one shortly before it. */
     private void readOlderFixes(List<String> entities) throws SQLException {
         Instant from = Comparators.min(selection.at().minus(MAX_FIX_AGE), range.from());
-        List<MessageSegment> segments = new ArrayList<>(MessageSegment.during(sql, new TimeRange(from, range.from())));
+        List<MessageSegment> segments =
+                new ArrayList<>(MessageSegment.ofStateDuring(sql, new TimeRange(from, range.from())));
         segments.removeIf(segment -> !segment.hasShapes());
         segments.sort(Comparator.comparing(MessageSegment::last).reversed());
         Set<String> parked = new HashSet<>();
@@ -215,11 +238,13 @@ final class SnapshotSearch {
                             state(new Source(entity, segment.replayed())).lacksFix())
                     .toList();
             parked.addAll(readLastOfShapes(segment, "shape < 0", lacking, from));
+            addItems();
         }
         // An old fix brings its values, which a later message without a fix may have removed or replaced.
         for (MessageSegment segment : segments) {
             readLastOfShapes(segment, "true", List.copyOf(parked), from);
         }
+        addItems();
     }
 
     /** Adds the last message of each shape that meets a condition, and returns the entities that have one. */
@@ -227,7 +252,7 @@ final class SnapshotSearch {
             throws SQLException {
         Set<String> found = new HashSet<>();
         if (!entities.isEmpty()) {
-            Kinds shapes = new Kinds(segment.table(), "shape", condition, "kafka_offset");
+            Kinds shapes = Kinds.shapes(segment, condition);
             sql.scan(lastOfEach(shapes, MESSAGE_COLUMNS, entities, from).then("ORDER BY kafka_offset"), row -> {
                 addMessage(segment, row);
                 Optional.ofNullable(row.getString(1)).ifPresent(found::add);
@@ -240,7 +265,7 @@ final class SnapshotSearch {
     private void readNewestMessages(MessageSegment segment, String entity) throws SQLException {
         Select newest = new Select("*", segment.table())
                 .where("entity = ?", entity)
-                .during(range)
+                .where((segment.isOfFeed() ? "arrived" : "time") + " BETWEEN ? AND ?", range.from(), selection.at())
                 .then("ORDER BY time DESC, kafka_offset DESC LIMIT " + NEWEST_MESSAGES);
         Select oldestFirst = new Select(MESSAGE_COLUMNS, "(" + newest.text() + ") newest", newest.parameters())
                 .then("ORDER BY kafka_offset");
@@ -267,20 +292,35 @@ final class SnapshotSearch {
         Location location = row.getObject(4) == null ? null : new Location(row.getDouble(4), row.getDouble(5));
         String json = row.getString(7);
         byte[] payload = json == null ? requireNonNullElse(row.getBytes(8), TOO_LARGE) : json.getBytes(UTF_8);
-        state(source)
-                .addMessage(
-                        row.getString(6),
-                        ByteBuffer.wrap(payload),
-                        location,
-                        new Measured(time.toEpochMilli(), arrived.toEpochMilli()));
+        Measured measured = new Measured(time.toEpochMilli(), arrived.toEpochMilli());
+        Recorded message = new Recorded(source, row.getString(6), ByteBuffer.wrap(payload), location, measured);
+        if (segment.isOfFeed()) {
+            unsortedItems.add(message);
+        } else {
+            add(message);
+        }
         if (segment.replayed()) {
             replayedTimes.accept(time.toEpochMilli());
         }
     }
 
+    /** Adds the items in the order of their arrival, because an item can change and keep its own time. */
+    private void addItems() {
+        unsortedItems.sort(Comparator.comparingLong(item -> item.measured.arrival()));
+        for (Recorded item : unsortedItems) {
+            add(item);
+            items.add(item.source.entity);
+        }
+        unsortedItems.clear();
+    }
+
+    private void add(Recorded message) {
+        state(message.source).addMessage(message.topic, message.payload, message.location, message.measured);
+    }
+
     /**
-     * Returns whether a removal has made the tracker forget a live message or event. An item that returns to its feed
-     * with a time from before the removal counts only from its return.
+     * Returns whether a removal has made the tracker forget a live message or event. An entity that returns with a
+     * time from before the removal counts only from its return.
      */
     private boolean wasForgotten(Source source, Instant time, Instant arrived) {
         Instant removed = source.isReplayed ? null : removals.get(source.entity);
@@ -289,8 +329,10 @@ final class SnapshotSearch {
     }
 
     /** Adds each alarm whose last event is {@code raised}, and each silence whose last event is {@code silent}. */
-    private void readAlerts(List<String> entities) throws SQLException {
-        Kinds alerts = new Kinds("events", ALERT, IS_ALERT, "id");
+    private void readAlerts(List<String> entities, Kinds alerts) throws SQLException {
+        if (entities.isEmpty()) {
+            return;
+        }
         String columns =
                 "entity, replayed, event, rule, geofence, coalesce(since, time), listed_id, number, time, arrived";
         // With a condition on the kind of event in SQL, PostgreSQL would read all such events.
@@ -313,17 +355,22 @@ final class SnapshotSearch {
     }
 
     /** Adds the last visit of each entity to a geofence, unless that visit had ended. */
-    private void readVisits(List<String> entities, String geofence) throws SQLException {
+    private void readVisits(List<String> entities, String geofence, boolean byArrival) throws SQLException {
+        if (entities.isEmpty()) {
+            return;
+        }
+        String hasBegun = byArrival ? "coalesce(enter_arrived, arrived) <= ?" : "entered <= ?";
+        String order = byArrival ? "arrived DESC, exited IS NULL DESC" : "entered DESC";
         String join =
                 """
                 (WITH listed (listed_id) AS (%1$s) SELECT * FROM listed) found JOIN visits ON visits.%2$s = (
-                    SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND entered <= ?
-                    ORDER BY entered DESC LIMIT 1)"""
-                        .formatted(Sql.rows(entities.size()), sql.dialect().rowId());
+                    SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND %3$s
+                    ORDER BY %4$s LIMIT 1)"""
+                        .formatted(Sql.rows(entities.size(), 1), sql.dialect().rowId(), hasBegun, order);
         List<Object> values = new ArrayList<>(entities);
         Collections.addAll(values, geofence, selection.at());
         Select open = new Select("entity, replayed, collection, entered, arrived", join, values)
-                .where("exited IS NULL OR exited > ?", selection.at())
+                .where("exited IS NULL OR " + (byArrival ? "arrived" : "exited") + " > ?", selection.at())
                 .atVisibleGeofence(scope);
         sql.scan(open, row -> {
             Instant entered = sql.time(row, 4);
@@ -342,42 +389,78 @@ final class SnapshotSearch {
         return new Source(row.getString(1), row.getBoolean(2));
     }
 
+    /** Says which rows count at the time of the snapshot, and which of them is the last, as an index orders them. */
+    private enum Order {
+        MESSAGE_TIME("time", "time DESC, kafka_offset DESC"),
+        EVENT_TIME("time", "time DESC, id DESC"),
+        EVENT_ARRIVAL("arrived", "arrived DESC, id DESC"),
+
+        /** The latest state keeps the newest of the items that have arrived, also if their times go back. */
+        ITEM_ARRIVAL("arrived", "time DESC, arrived DESC, kafka_offset DESC");
+
+        private final String countsFrom;
+        private final String lastFirst;
+
+        Order(String countsFrom, String lastFirst) {
+            this.countsFrom = countsFrom;
+            this.lastFirst = lastFirst;
+        }
+    }
+
     /**
-     * The kinds of rows in a table that has an index on the entity, the kind, the time and the sequence.
+     * The kinds of rows in a table that has an index on the entity, the kind and the columns of the order.
      *
      * @param condition a condition that this index can test
-     * @param sequence the column that orders the rows of one time
      */
-    private record Kinds(String table, String expression, String condition, String sequence) {}
+    private record Kinds(String table, String expression, String condition, Order order) {
+
+        static Kinds shapes(MessageSegment segment, String condition) {
+            return new Kinds(
+                    segment.table(), "shape", condition, segment.isOfFeed() ? Order.ITEM_ARRIVAL : Order.MESSAGE_TIME);
+        }
+    }
 
     /**
      * Selects the last row of each kind for each entity, up to the time of the snapshot. The columns are null for a
      * kind without such a row, except for {@code listed_id} and {@code number}, which counts the kinds of that entity.
      */
     private Select lastOfEach(Kinds kinds, String columns, List<String> entities, Instant from) {
+        boolean isOfItems = kinds.order == Order.ITEM_ARRIVAL;
         String join =
                 """
-                (WITH RECURSIVE listed (listed_id) AS (%1$s), kinds (listed_id, kind, number) AS (
-                    SELECT listed_id, (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s ORDER BY 1 LIMIT 1), 1
+                (WITH RECURSIVE listed (listed_id, start) AS (%1$s), kinds (listed_id, start, kind, number) AS (
+                    SELECT listed_id, start,
+                        (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s ORDER BY 1 LIMIT 1), 1
                     FROM listed
-                    UNION ALL SELECT listed_id,
+                    UNION ALL SELECT listed_id, start,
                         (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s > kind ORDER BY 1 LIMIT 1),
                         number + 1
                     FROM kinds WHERE kind IS NOT NULL AND number <= %7$s)
                 SELECT * FROM kinds WHERE kind IS NOT NULL) found
                 LEFT JOIN %2$s ON %2$s.%6$s = (
-                    SELECT %6$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s = kind AND time BETWEEN ? AND ?
-                    ORDER BY time DESC, %5$s DESC LIMIT 1)"""
+                    SELECT %6$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s = kind
+                    AND %8$s BETWEEN start AND ? %9$s ORDER BY %5$s LIMIT 1)"""
                         .formatted(
-                                Sql.rows(entities.size()),
+                                Sql.rows(entities.size(), 2),
                                 kinds.table,
                                 kinds.expression,
                                 kinds.condition,
-                                kinds.sequence,
+                                kinds.order.lastFirst,
                                 sql.dialect().rowId(),
-                                MAX_KINDS);
-        List<Object> values = new ArrayList<>(entities);
-        Collections.addAll(values, from, selection.at());
+                                MAX_KINDS,
+                                kinds.order.countsFrom,
+                                isOfItems ? "AND time <= ?" : "");
+        List<Object> values = new ArrayList<>();
+        for (String entity : entities) {
+            // An item can return with an older time than it had before its removal.
+            Instant removed = isOfItems ? removals.get(entity) : null;
+            Collections.addAll(values, entity, removed == null ? from : Comparators.max(from, removed.plusMillis(1)));
+        }
+        values.add(selection.at());
+        if (isOfItems) {
+            // No item that had arrived is dated later, so the index can skip all that are.
+            values.add(selection.at().plusMillis(MessageTime.MAX_AHEAD));
+        }
         return new Select(columns, join, values);
     }
 }

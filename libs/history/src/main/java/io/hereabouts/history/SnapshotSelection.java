@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record SnapshotSelection(
         Instant at, @Nullable Duration maxAge, EntityPattern entities, @Nullable EntityId inside) {
 
-    /** Returns the event times to read: the 24 hours before {@code at}, or {@code maxAge} if that is longer. */
+    /**
+     * Returns the times to read: the 24 hours before {@code at}, or {@code maxAge} if that is longer. They are arrivals
+     * for the items of feeds, and event times for other messages.
+     */
     public TimeRange range() {
         Duration usual = SeriesKind.LEVEL.defaultMaxAge();
         Instant from = at.minus(maxAge == null ? usual : Comparators.max(usual, maxAge));

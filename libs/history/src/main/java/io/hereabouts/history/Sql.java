@@ -43,9 +43,9 @@ record Sql(Connection connection, Dialect dialect, BooleanSupplier isOverdue) {
         return "(" + String.join(", ", Collections.nCopies(count, "?")) + ")";
     }
 
-    /** Returns a table of placeholders with one column, such as {@code VALUES (?), (?)}. */
-    static String rows(int count) {
-        return "VALUES " + String.join(", ", Collections.nCopies(count, "(?)"));
+    /** Returns a table of placeholders, such as {@code VALUES (?, ?), (?, ?)}. */
+    static String rows(int count, int columns) {
+        return "VALUES " + String.join(", ", Collections.nCopies(count, placeholders(columns)));
     }
 
     /** Runs a statement, and returns the number of rows that it has changed. */

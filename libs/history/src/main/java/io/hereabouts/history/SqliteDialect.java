@@ -40,6 +40,10 @@ final class SqliteDialect implements Dialect {
     private static final int ROWS_PER_INSERT = 64;
     private static final int INSTRUCTIONS_PER_DEADLINE_CHECK = 10_000;
 
+    private static final String SEGMENT_COLUMNS = "entity text, time integer, hash integer, kafka_offset integer,"
+            + " arrived integer, lon real, lat real, replayed integer, topic text, payload text, raw_payload blob,"
+            + " shape integer";
+
     private final Path file;
 
     SqliteDialect(Path file) {
@@ -141,9 +145,12 @@ final class SqliteDialect implements Dialect {
 
     @Override
     public void createSegment(Sql sql, String table) throws SQLException {
-        sql.update("CREATE TABLE " + table + " (entity text, time integer, hash integer, kafka_offset integer,"
-                + " arrived integer, lon real, lat real, replayed integer, topic text, payload text, raw_payload blob,"
-                + " shape integer, UNIQUE (entity, time, hash))");
+        sql.update("CREATE TABLE " + table + " (" + SEGMENT_COLUMNS + ", UNIQUE (entity, time, hash))");
+    }
+
+    @Override
+    public void createSegmentOfDuplicates(Sql sql, String table) throws SQLException {
+        sql.update("CREATE TABLE " + table + " (" + SEGMENT_COLUMNS + ")");
     }
 
     @Override

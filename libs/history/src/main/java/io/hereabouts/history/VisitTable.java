@@ -47,7 +47,8 @@ final class VisitTable {
                 INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
                 VALUES (?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, entered, geofence, collection, replayed)
-                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived, entered = CASE
+                DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived,
+                enter_arrived = coalesce(visits.enter_arrived, visits.arrived), entered = CASE
                     WHEN NOT ? THEN visits.entered
                     WHEN visits.arrived < excluded.exited THEN visits.arrived
                     ELSE excluded.exited END""",

@@ -2,10 +2,13 @@ package io.hereabouts.history;
 
 import static io.hereabouts.history.Publications.event;
 import static io.hereabouts.history.Publications.fix;
+import static io.hereabouts.history.Publications.item;
 import static io.hereabouts.history.Publications.replayed;
 import static io.hereabouts.history.Publications.unlocated;
 import static io.hereabouts.history.SeriesKind.COUNTER;
 import static io.hereabouts.history.SeriesKind.LEVEL;
+import static io.hereabouts.schemas.mqtt.FeedMark.CHANGE;
+import static io.hereabouts.schemas.mqtt.FeedMark.REFRESH;
 import static io.hereabouts.schemas.mqtt.TrackerTopics.AGGREGATES;
 import static io.hereabouts.schemas.mqtt.TrackerTopics.ERASE;
 import static io.hereabouts.schemas.mqtt.TrackerTopics.EVENTS;
@@ -28,6 +31,7 @@ import io.hereabouts.history.HistoryQueries.ListedEvent;
 import io.hereabouts.history.HistoryQueries.Presence;
 import io.hereabouts.history.HistoryQueries.Visit;
 import io.hereabouts.history.HistoryQueries.VisitSelection;
+import io.hereabouts.history.MessageSegment.Kind;
 import io.hereabouts.history.Series.CounterStep;
 import io.hereabouts.history.Series.LevelStep;
 import io.hereabouts.history.Series.SampleStep;
@@ -97,6 +101,7 @@ abstract class HistoryContract {
 
     static final Instant NOON = Instant.parse("2026-05-04T12:00:00Z");
     static final String VAN = "van/7";
+    static final String GARAGE = "garage/1";
     static final HistoryRule FLEET = rule("fleet/#", 3);
     static final HistoryRule ALL_EVENTS = new HistoryRule("events", Recording.EVENTS, 3);
     private static final Instant LONG_AGO = Instant.parse("2017-03-01T08:00:00Z");
@@ -246,9 +251,10 @@ abstract class HistoryContract {
     @Test
     @Tag("extended")
     void shouldRefuseALevelOfMoreEntitiesThanFitIntoMemory() throws Exception {
-        MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), NOON, false);
+        MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), NOON, Kind.LIVE);
         List<Change.Message> messages = IntStream.rangeClosed(0, SnapshotSearch.MAX_ENTITIES)
-                .mapToObj(n -> new Change.Message(segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null))
+                .mapToObj(n ->
+                        new Change.Message(segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null, false))
                 .toList();
         database.write(sql -> MessageTables.insert(sql, messages));
         MessageSelection all = new MessageSelection(new TimeRange(NOON, minute(1)), null, null, null);
@@ -942,6 +948,156 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldNeverHaveAnItemOfAFeedAndTheItemThatReplacedIt() throws Exception {
+        Partition log = new Partition();
+        for (int poll = 0; poll < 3; poll++) {
+            Instant now = NOON.plusSeconds(20 * poll);
+            for (int n = 0; n < 10; n++) {
+                log.add(now, "scooter/" + (poll - 1) + "-" + n, fix(TrackerTopics.FORGET, now, 0, ""));
+                log.add(now, "scooter/" + poll + "-" + n, item(CHANGE, now.minusSeconds(15), "{}"));
+            }
+        }
+        log.recordWith(FLEET);
+
+        assertThat(stateAt(NOON.minusMillis(1))).isEmpty();
+        for (int second = 0; second < 60; second += 5) {
+            String prefix = "scooter/" + second / 20;
+            assertThat(stateAt(NOON.plusSeconds(second)).keySet()).hasSize(10).allMatch(id -> id.startsWith(prefix));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-2", "-2000"})
+    void shouldHaveAnItemOfAFeedWhileItIsListedHoweverOldItsOwnTimeIs(int days) throws Exception {
+        Partition log = new Partition().add(NOON, GARAGE, item(CHANGE, day(days), "{\"free\":4}"));
+        for (int minutes = 5; minutes <= 2 * 24 * 60; minutes += 5) {
+            log.add(minute(minutes), GARAGE, item(REFRESH, day(days), "{\"free\":4}"));
+            if (minutes % 100 == 0) {
+                log.recordWith(FLEET);
+            }
+        }
+        log.recordWith(FLEET);
+
+        assertThat(stateAt(NOON.minusMillis(1))).isEmpty();
+        assertThat(List.of(NOON, day(1).plusSeconds(1), day(2), day(3)))
+                .allSatisfy(at -> assertThat(valuesAt(at)).containsExactly("{\"free\":4}"));
+        // The source has stopped a day ago. As in the latest state, max-age counts from the item's own time.
+        assertThat(stateAt(day(3).plusSeconds(1))).isEmpty();
+        assertThat(stateAt(queries, day(4), Duration.ofDays(4 - days), null)).containsOnlyKeys(GARAGE);
+        assertThat(stateAt(queries, day(2), Duration.ofDays(1 - days), null)).isEmpty();
+        assertThat(track(GARAGE, TimeRange.ALL, 9)).map(TrackPoint::time).containsExactly(day(days));
+        assertThat(storedMessages())
+                .as("the reading, and one refresh for each hour")
+                .isEqualTo(1 + 48);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldGiveAnItemOfAFeedTheValuesThatHadArrived(boolean isOneBatch) throws Exception {
+        Instant own = day(-2);
+        Publication removal = fix(TrackerTopics.FORGET, NOON, 0, "");
+        record Step(Publication publication, String... values) {}
+        List<Step> steps = List.of(
+                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
+                new Step(item(CHANGE, own, "{\"a\":1,\"b\":null}"), "{\"a\":1}"),
+                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
+                new Step(item(CHANGE, own, "{\"a\":2,\"b\":1}"), "{\"a\":2,\"b\":1}"),
+                new Step(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), "{\"a\":2,\"b\":1}"),
+                new Step(removal),
+                new Step(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), "{\"a\":3,\"b\":1}"),
+                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
+                new Step(removal),
+                new Step(item(REFRESH, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"));
+        Partition log = new Partition();
+        for (int i = 0; i < steps.size(); i++) {
+            log.add(minute(i), GARAGE, steps.get(i).publication());
+            if (!isOneBatch || i == steps.size() - 1) {
+                log.recordWith(FLEET);
+            }
+        }
+
+        for (int i = 0; i < steps.size(); i++) {
+            assertThat(valuesAt(minute(i)))
+                    .as("step " + i)
+                    .containsExactly(steps.get(i).values());
+        }
+        assertThat(payloads(GARAGE)).hasSize(4).endsWith("{\"a\":1,\"b\":1}");
+    }
+
+    @Test
+    void shouldGiveAnItemOfAFeedTheAlarmsAndVisitsThatHadArrived() throws Exception {
+        Instant entered = day(-2);
+        Instant left = entered.plusSeconds(1);
+        new Partition()
+                .add(NOON, GARAGE, item(CHANGE, day(-3), "1"))
+                .add(minute(1), GARAGE, item(CHANGE, entered, "2"))
+                .add(minute(2), GARAGE, item(CHANGE, left, "3"))
+                .recordWith(FLEET);
+        new Partition()
+                .add(minute(1), GARAGE, alert("raised", "full", entered))
+                .add(
+                        minute(1),
+                        GARAGE,
+                        Publications.event(TrackerTopics.EVENTS, "enter", "site/1", entered, entered, ""))
+                .add(minute(2), GARAGE, alert("cleared", "full", left))
+                .add(minute(2), GARAGE, Publications.event(TrackerTopics.EVENTS, "exit", "site/1", entered, left, ""))
+                .recordWith(ALL_EVENTS);
+
+        assertThat(List.of(NOON, minute(1), minute(2)))
+                .flatMap(at -> stateAt(queries, at, null, EntityId.of("site/1")).values())
+                .extracting(state -> state.getAlarms().size(), state -> state.getGeofences()
+                        .size())
+                .containsExactly(tuple(0, 0), tuple(1, 1), tuple(0, 0));
+    }
+
+    @Test
+    void shouldContinueAnItemOfAFeedThatWasRecordedWithoutItsMark() throws Exception {
+        Publication ofOlderVersion = item(CHANGE, NOON, "1");
+        ofOlderVersion.put("userProperties", List.of());
+        Partition log = new Partition().add(day(2), GARAGE, ofOlderVersion);
+        log.recordWith(FLEET);
+        log.add(day(2).plusSeconds(1), GARAGE, item(REFRESH, NOON, "1")).recordWith(FLEET);
+
+        assertThat(List.of(NOON, day(2).plusSeconds(1)))
+                .allSatisfy(at -> assertThat(stateAt(at)).containsOnlyKeys(GARAGE));
+        assertThat(payloads(GARAGE)).containsExactly("1");
+    }
+
+    @Test
+    void shouldHideEraseAndExpireTheRefreshesOfAFeed() throws Exception {
+        Partition log = new Partition();
+        for (String entity : List.of(GARAGE, VAN)) {
+            log.add(NOON, entity, item(CHANGE, LONG_AGO, "1"));
+        }
+        for (String entity : List.of(GARAGE, VAN)) {
+            log.add(day(2), entity, item(REFRESH, LONG_AGO, "1"));
+        }
+        log.recordWith(FLEET);
+        HistoryQueries ofVans = queries.limitedTo(EntityScope.of(List.of(EntityPattern.parse("van/*"))));
+        assertThat(stateAt(ofVans, day(2), null, null)).containsOnlyKeys(VAN);
+
+        log.add(day(3), VAN, fix(TrackerTopics.ERASE, day(3), 0, "")).recordWith(FLEET);
+        assertThat(stateAt(day(2))).containsOnlyKeys(GARAGE);
+
+        Recorder.deleteExpired(database, day(5));
+        assertThat(stateAt(day(2))).containsOnlyKeys(GARAGE);
+        assertThat(storedMessages()).isOne();
+
+        assertThat(Recorder.trim(database, 1)).isTrue();
+        assertThat(storedMessages()).isZero();
+    }
+
+    private int storedMessages() throws HistoryException {
+        return database.read(sql -> {
+            int rows = 0;
+            for (MessageSegment segment : MessageSegment.all(sql)) {
+                rows += sql.list(new Select("1", segment.table()), row -> 1).size();
+            }
+            return rows;
+        });
+    }
+
+    @Test
     void shouldReportAPastStateAsIncompleteIfAnEntityHadTooManyAlarms() throws Exception {
         new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
         Partition events = new Partition();
@@ -1076,8 +1232,9 @@ abstract class HistoryContract {
     }
 
     private static Change.Message messageAt(Instant time, boolean isReplayed) {
-        MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), time, isReplayed);
-        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null);
+        MessageSegment.Key segment =
+                MessageSegment.Key.of(List.of(FLEET), time, isReplayed ? Kind.REPLAYED : Kind.LIVE);
+        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null, false);
     }
 
     @Test

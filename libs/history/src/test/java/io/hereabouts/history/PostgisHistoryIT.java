@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.testkit.data.StationStatus;
 import io.hereabouts.testkit.postgis.TestPostgis;
@@ -63,6 +64,16 @@ class PostgisHistoryIT extends HistoryContract {
         Recorder.finishErasures(database);
 
         assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("0");
+    }
+
+    @Test
+    void shouldListAReadingOfAFeedOnceInTheView() throws Exception {
+        new Partition()
+                .add(NOON, GARAGE, Publications.item(FeedMark.CHANGE, NOON, "1"))
+                .add(NOON.plusSeconds(7_200), GARAGE, Publications.item(FeedMark.REFRESH, NOON, "1"))
+                .recordWith(FLEET);
+
+        assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("1");
     }
 
     /** The trigger stands for so many events that building their index takes longer than any write may take. */

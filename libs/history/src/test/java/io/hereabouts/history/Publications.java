@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Instant;
@@ -44,6 +45,14 @@ final class Publications {
     static Publication dated(String topic, Instant time, double lon, String payload) {
         Publication publication = fix(topic, time.plusMillis(20), lon, payload);
         publication.put("location", new LonLat(lon, 0.0, 0f, true, time.toEpochMilli()));
+        return publication;
+    }
+
+    /** Returns the publication of a feed's item, which has a time of its own. */
+    static Publication item(FeedMark mark, Instant time, String payload) {
+        Publication publication = fix("fleet/item", time, 1, payload);
+        publication.put("edge", "");
+        publication.put("userProperties", List.of(mark.toProperty()));
         return publication;
     }
 
