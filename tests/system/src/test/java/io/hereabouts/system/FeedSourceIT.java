@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -188,9 +189,75 @@ class FeedSourceIT {
         assertThat(server.notModified).hasPositiveValue();
         assertThat(faults).isExhausted();
         assertThat(List.of(total("changed"), total("removed"), total("bad"))).containsExactly(changes, 0, 0);
-        // On a slow machine, the run lasts long enough for unchanged stations to be published again.
-        int refreshes = previous.size() * (int) ((Instant.now().getEpochSecond() - begin) / 300);
-        eventually(() -> assertThat(published.size() - total("changed")).isBetween(0, refreshes));
+        eventually(() -> assertThat(published).hasSize(total("changed")));
+    }
+
+    @Test
+    void shouldKeepUnchangedItemsFreshWithoutSendingThemAgainAndRemoveLostFields() throws Exception {
+        start(
+                """
+                collections: {town: {geofences: {stages: [{categories: [town]}]}, detect: cross}}
+                aggregates: {roads: {collection: town, topic: 'roads/#', max-age: 12, every: 0}}
+                alarms:
+                  closed: {topic: 'roads/#', raise: payload.closed}
+                  few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < 2, for: 2}
+                silence: {quiet: {topic: 'roads/#', after: 12}}
+                """,
+                List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
+        MqttTestClient driver = cluster.add(MqttTestClient.connected(stack.mqttPort(), "driver"));
+        driver.subscribe("roads/+", AT_LEAST_ONCE);
+        Path mapping = Files.writeString(
+                directory.resolve("roads.yaml"),
+                "{each: /roads, to: 'roads/{item.id}', entity: 'road/{item.id}', time: payload.updated,"
+                        + " location: {lon: item.x, lat: item.y}}");
+        String roads = "{\"updated\": " + Instant.now().getEpochSecond()
+                + ", \"roads\": [{\"id\":1,\"x\":8.6,\"y\":49.4%s}, {\"id\":2,\"x\":8.7,\"y\":49.4}]}";
+        server.serve(roads.formatted(",\"closed\":true").getBytes(UTF_8));
+        source("test", "--mapping", mapping).awaitReady();
+        events.awaitAtLeast(1);
+
+        server.serve(roads.formatted("").getBytes(UTF_8));
+        events.awaitAtLeast(2);
+        MqttTestClient warden = cluster.add(MqttTestClient.connected(stack.mqttPort(), "warden"));
+        warden.subscribe("roads/+", AT_LEAST_ONCE, "geofence", "CIRCLE (8.7 49.4, 100)", "detect", "enter");
+        // When this sensor has become silent, items without a refresh would be silent too.
+        driver.publish("roads/3/sensor", AT_LEAST_ONCE, "{}", "entity", "sensor/3");
+        events.awaitAtLeast(3);
+
+        assertThat(events.byEntity(event ->
+                        event.get("event").asText() + event.path("reason").asText()))
+                .isEqualTo(Map.of("road/1", List.of("raised", "clearedno-value"), "sensor/3", List.of("silent")));
+        assertThat(resultsOf("reporting")).containsEntry("town/1", 2);
+        assertThat(values("road/1", JsonNode::toString)).containsValue("{\"id\":1,\"x\":8.6,\"y\":49.4}");
+        assertThat(driver.payloads()).hasSize(3).last(STRING).endsWith("\"closed\":null}");
+        assertThat(driver.received())
+                .noneMatch(each -> each.getUserProperties().toString().contains("$hereabouts"));
+        assertThat(warden.payloads()).singleElement(STRING).startsWith("{\"id\":2");
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldCountOnlyThoseOfMississaugasBusesThatStillHaveASpeed() throws Exception {
+        Path feeds = PublishedData.require("feeds").resolve("feeds");
+        start(
+                """
+                collections: {town: {geofences: {stages: [{categories: [town]}]}}}
+                aggregates: {moving: {collection: town, filter: payload.speed > 0, max-age: 999999999, every: 0}}
+                """,
+                List.of(place("town/1", "POLYGON ((-81 43, -79 43, -79 44, -81 44, -81 43))")));
+        server.serve(Files.readAllBytes(feeds.resolve("mississauga-vehicles-1.pb")));
+        source().awaitReady();
+
+        server.serve(Files.readAllBytes(feeds.resolve("mississauga-vehicles-2.pb")));
+        server.awaitPoll();
+
+        eventually(() -> {
+            assertThat(values("bus/", bus -> bus.path("speed").asText()).values())
+                    .hasSize(125)
+                    .filteredOn(speed -> !speed.isEmpty())
+                    .hasSize(62);
+            assertThat(resultsOf("reporting")).containsEntry("town/1", 62);
+        });
     }
 
     @Test
@@ -406,7 +473,7 @@ class FeedSourceIT {
 
     private void start(String rules, List<PhysicalEntity> world) throws Exception {
         cluster.applyRules(rules);
-        stack = cluster.startStack(world);
+        stack = cluster.startServedStack(world).stack();
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "events", events))
                 .subscribe("$hereabouts/events/#", AT_LEAST_ONCE);
         cluster.add(MqttTestClient.connected(
