@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.runtime.fetch.HttpResource;
+import io.hereabouts.runtime.fetch.PageStore;
+import io.hereabouts.runtime.fetch.PagedFetch;
+import io.hereabouts.runtime.fetch.PagedFetch.Answer;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.LocalFile;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
 
@@ -66,7 +70,7 @@ final class Downloads {
     }
 
     /**
-     * Downloads a URL, and returns a file whose extension fits its content.
+     * Downloads all pages of a URL, and returns a file whose extension fits its content.
      *
      * @throws IOException if the download fails, or the answer has no format that can be imported
      * @throws IllegalArgumentException if the URL or a header field is invalid
@@ -75,13 +79,11 @@ final class Downloads {
         HttpResource resource = HttpResource.of(url, headerLines, System::getenv);
         String host = resource.toString().replaceAll("^\\w+://|:\\d+$", "").replaceAll("[^\\w.-]", "_");
         Path directory = temporary(TemporaryFiles.createDirectory("download"));
-        Path part = temporary(directory.resolve("part"));
         try {
-            transfer(
-                    resource,
-                    part,
-                    Math.min(MAX_BYTES, Files.getFileStore(directory).getUsableSpace() / 2));
-            Path file = Files.move(part, temporary(directory.resolve(host + extension(part, resource))));
+            List<Path> pages = transfer(resource, directory);
+            String extension = extension(pages.get(0), resource);
+            Path file = temporary(directory.resolve(host + extension));
+            JoinedPages.write(pages, extension, file);
             files.add(file);
             return file;
         } catch (IOException e) {
@@ -94,23 +96,52 @@ final class Downloads {
         return path;
     }
 
-    private void transfer(HttpResource resource, Path file, long maxBytes) throws IOException {
-        try (ProgressBar bar = progressBar("download");
-                OutputStream body = new FilterOutputStream(Files.newOutputStream(file)) {
-                    @Override
-                    public void write(byte[] bytes, int offset, int length) throws IOException {
-                        out.write(bytes, offset, length);
-                        bar.stepBy(length);
-                    }
-                }) {
-            HttpResource.Answer answer = resource.fetch(Map.of(), new HttpResource.Limits(maxBytes, MAX_TIME), body);
+    /** Returns the files of the pages. */
+    private List<Path> transfer(HttpResource resource, Path directory) throws IOException {
+        // Joining the pages needs their size once more.
+        long maxBytes = Math.min(MAX_BYTES, Files.getFileStore(directory).getUsableSpace() / 2);
+        try (ProgressBar bar = progressBar("download")) {
+            PageFiles store = new PageFiles(directory, bar);
+            Answer answer = PagedFetch.run(resource, Map.of(), new HttpResource.Limits(maxBytes, MAX_TIME), store);
             if (deletesMissing && answer.mayBeTruncated()) {
                 throw new IOException("the server does not say how long its answer is, so --delete-missing could"
                         + " delete entities after a broken download; download the file, check it, and import the file");
             }
+            if (answer.whyIncomplete() != null) {
+                String problem = "the answer is incomplete: " + answer.whyIncomplete();
+                if (deletesMissing) {
+                    throw new IOException(problem + "; --delete-missing would delete the entities that it lacks");
+                }
+                err.println("warning: " + resource + ": " + problem);
+                err.flush();
+            }
+            return IntStream.range(0, answer.pages()).mapToObj(store::file).toList();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the download was interrupted");
+        }
+    }
+
+    private record PageFiles(Path directory, ProgressBar bar) implements PageStore {
+
+        Path file(int page) {
+            return directory.resolve("part" + page);
+        }
+
+        @Override
+        public OutputStream create(int page) throws IOException {
+            return new FilterOutputStream(Files.newOutputStream(temporary(file(page)))) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    out.write(bytes, offset, length);
+                    bar.stepBy(length);
+                }
+            };
+        }
+
+        @Override
+        public InputStream open(int page) throws IOException {
+            return Files.newInputStream(file(page));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay;
 
+import com.google.common.collect.Sets;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * counts. Immutable.
  *
  * @param bad the number of items that the mapping has refused
- * @param badEntities the entities of the refused items, as far as they are known
+ * @param badEntities the entities of the refused items, as far as they are known, and those of {@link #keeping}
  * @param firstProblem why the first item was refused; null if there is none
  */
 public record FeedListing(
@@ -52,7 +53,15 @@ public record FeedListing(
      *     with any of the values that the mapping reads
      */
     public static FeedListing of(RowMapping mapping, byte[] answer, long now) throws UnusableException {
-        Derivation derivation = mapping.shared().derive(new DeviceMessage("", ByteBuffer.wrap(answer), "", "", now));
+        return of(mapping, List.of(answer), now);
+    }
+
+    /** Applies a mapping to each page of an answer, like {@link #of(RowMapping, byte[], long)}. */
+    public static FeedListing of(RowMapping mapping, List<byte[]> pages, long now) throws UnusableException {
+        Derivation derivation = mapping.shared()
+                .derive(pages.stream()
+                        .map(page -> new DeviceMessage("", ByteBuffer.wrap(page), "", "", now))
+                        .toList());
         List<Problem> problems = new ArrayList<>(derivation.problems());
         Map<RetainedKey, FeedItem> items = new LinkedHashMap<>();
         for (Derived derived : derivation.publications()) {
@@ -82,6 +91,17 @@ public record FeedListing(
                     "no item has a position or a field that the mapping reads", /* hasList= */ true);
         }
         return new FeedListing(items, problems.size(), badEntities, first);
+    }
+
+    /** Returns a listing that leaves the unlisted items of further entities as they are, like those of bad items. */
+    public FeedListing keeping(Set<String> entities) {
+        return new FeedListing(items, bad, Sets.union(badEntities, entities), firstProblem);
+    }
+
+    public long countWithoutPosition() {
+        return items.values().stream()
+                .filter(item -> item.metadata().location() == null)
+                .count();
     }
 
     /** Returns whether the mapping has looked for a position or for fields in an item, and has found nothing. */

@@ -34,8 +34,13 @@ public final class KafkaPublications {
         this.located = settings.edge().locateEntities().orElse(List.of());
     }
 
+    /** Opens a producer for a source that compares its entity ids with the world model by itself. */
+    public PublicationSink openUnchecked() throws SinkFailedException, InterruptedException {
+        return KafkaPublicationSink.open(kafka, topics, located);
+    }
+
     public PublicationSink open() throws SinkFailedException, InterruptedException {
-        PublicationSink sink = KafkaPublicationSink.open(kafka, topics, located);
+        PublicationSink sink = openUnchecked();
         if (checking != null && checking.isCheckComplete()) {
             return sink;
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.cli.launcher.EmbeddedStack;
@@ -175,6 +176,79 @@ class UrlImportIT {
         assertThat(deleteMissingWells(serve("wells.csv", first)).out()).contains("0 of 0 missing entities deleted");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"geojson", "array", "csv"})
+    void shouldImportAllPagesAsOneFile(String format) {
+        String url = serve("pumps", exchange -> {
+            String query = exchange.getRequestURI().getQuery();
+            int page = query.startsWith("page=") ? query.charAt(5) - '0' : 0;
+            if (page < 3) {
+                exchange.getResponseHeaders().add("Link", "<?page=" + (page + 1) + ">; rel=next");
+            }
+            String item = page == 3
+                    ? ""
+                    : switch (format) {
+                        case "geojson" -> MILL.substring(MILL.indexOf('[') + 1, MILL.lastIndexOf(']'));
+                        case "array" -> "{\"lon\": 13.4, \"lat\": 52.5}";
+                        default -> "13.4,52.5";
+                    };
+            send(
+                    exchange,
+                    switch (format) {
+                        case "geojson" ->
+                            "{\"bbox\": [1], \"features\": [" + item + "], \"type\": \"FeatureCollection\"}";
+                        case "array" -> "{\"data\": {\"tags\": [], \"pumps\": [" + item + "]}}";
+                        default -> "lon,lat\r\n" + item;
+                    });
+        });
+
+        CommandResult imported = world("import", url, "--number-ids", "--category", "pump", "--dry-run", "--json");
+
+        assertThat(imported.out().replace(" ", "")).as(imported.err()).contains("\"entities\":3,", "\"bad\":0,");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "numberMatched": 2                                        | has 1 of 2 items
+                    "exceededTransferLimit": true                             | exceededTransferLimit
+                    "links": [{"rel": "next", "href": "?page=2"}]             | a loop
+                    "links": [{"rel": "next", "href": "//localhost/s3cr3t"}]  | another host
+                    "links": [{"rel": "next", "href": "?page=error"}]         | page 2 lacks the list
+                    """)
+    void shouldDeleteNothingUnlessTheAnswerIsWhole(String member, String error) {
+        String first = MILL.replaceFirst("\\{", "{" + member + ", ");
+        String url = serve(
+                KEY,
+                exchange -> send(exchange, exchange.getRequestURI().getQuery().contains("error") ? "{}" : first));
+        world("import", serve("dams.csv", "id,lon,lat\ndam/2,13.4,52.5\n"), "--id", "id", "--category", "dam");
+
+        CommandResult refused = world("import", url, "--id", "insee", "--category", "dam", "--delete-missing", "--yes");
+
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.err()).contains("127.0.0.1", error);
+        assertThat(world("list", "--category", "dam").out()).contains("dam/2");
+    }
+
+    @Test
+    void shouldWarnOfAnIncompleteAnswerAndImportIt() {
+        String url = serve("mills.json", MILL.replaceFirst("\\{", "{\"numberMatched\": 2, "));
+
+        CommandResult imported = world("import", url, "--dry-run");
+
+        assertThat(imported.out()).contains("1 entity would be imported");
+        assertThat(imported.err()).containsPattern("warning: .* incomplete: it has 1 of 2 items");
+    }
+
+    private static void send(HttpExchange exchange, String body) throws IOException {
+        try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+        }
+    }
+
     private CommandResult deleteMissingWells(String url) {
         return world("import", url, "--id", "id", "--category", "well", "--delete-missing", "--yes");
     }
@@ -186,7 +260,7 @@ class UrlImportIT {
         try (ChildProcess killed =
                 Launcher.command("world", "validate", endless).options(options).start()) {
             await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(temporary).isDirectoryRecursivelyContaining("glob:**/part"));
+                    .untilAsserted(() -> assertThat(temporary).isDirectoryRecursivelyContaining("glob:**/part0"));
             killed.kill();
         }
 

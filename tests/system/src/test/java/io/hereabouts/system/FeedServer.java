@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.zip.GZIPOutputStream;
 
 /** An HTTP server of one feed, which asks for a key, answers conditional requests, and fails on demand. */
@@ -75,8 +76,8 @@ final class FeedServer implements AutoCloseable {
         server.createContext("/feed", exchange -> {
             try (exchange) {
                 HttpHandler handler = current;
-                requests.incrementAndGet();
-                if (("key=" + KEY).equals(exchange.getRequestURI().getQuery())
+                requests.addAndGet(exchange.getRequestURI().getQuery().startsWith("page=") ? 0 : 1);
+                if (exchange.getRequestURI().getQuery().endsWith("key=" + KEY)
                         && KEY.equals(exchange.getRequestHeaders().getFirst("X-Key"))) {
                     handler.handle(exchange);
                 } else {
@@ -104,6 +105,26 @@ final class FeedServer implements AutoCloseable {
                 exchange.sendResponseHeaders(200, answer.length);
                 exchange.getResponseBody().write(answer);
             }
+        };
+    }
+
+    /** Serves pages that link to each other in a header field. The links lack the key. */
+    void servePages(byte[]... pages) {
+        servePages(page -> page + 1 < pages.length ? "?page=" + (page + 1) : "", page -> pages[page]);
+    }
+
+    /** @param nextLink returns the link of a page, or an empty text; the pages are numbered from 0 */
+    void servePages(IntFunction<String> nextLink, IntFunction<byte[]> body) {
+        current = exchange -> {
+            String query = exchange.getRequestURI().getQuery();
+            int page = query.startsWith("page=") ? Integer.parseInt(query.substring(5, query.indexOf('&'))) : 0;
+            if (!nextLink.apply(page).isEmpty()) {
+                exchange.getResponseHeaders().add("Link", "<" + nextLink.apply(page) + ">; rel=next");
+            }
+            // On a connection that is kept, the JDK's server delays each body by 40 ms.
+            exchange.getResponseHeaders().add("Connection", "close");
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(body.apply(page));
         };
     }
 

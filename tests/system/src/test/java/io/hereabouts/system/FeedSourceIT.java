@@ -334,6 +334,66 @@ class FeedSourceIT {
     }
 
     @Test
+    void shouldRemoveAnItemOnlyAfterWholeAnswers() throws Exception {
+        server.servePages(vehiclePositions("a", "b"), vehiclePositions("c"));
+        ChildProcess source = source().awaitReady();
+        assertThat(source.output()).contains("listed 3, changed 3, removed 0, bad 0, without position 0");
+
+        byte[] page = vehiclePositions("a");
+        server.servePages(number -> "?page=" + (number + 1), number -> page);
+        eventually(() -> assertThat(source.output()).contains("after page 1000, the answer has still not ended"));
+        Http http = new Http(source.port("http"));
+        server.servePages(number -> "?page=1", number -> page);
+        eventually(() -> assertThat(http.get("/health/ready").body()).contains("which is a loop"));
+        server.servePages(number -> "//localhost/?key=" + FeedServer.KEY, number -> page);
+        eventually(() -> assertThat(http.get("/health/ready").body())
+                .contains("leads to another host")
+                .doesNotContain(FeedServer.KEY));
+        assertThat(total("removed")).isZero();
+
+        server.servePages(page, vehiclePositions("b"));
+        eventually(() -> assertThat(total("removed")).isOne());
+        // This answer has only its header. The poll that confirms it gets the status 304.
+        server.serve(vehiclePositions());
+
+        eventually(() -> assertThat(source.output())
+                .containsSubsequence(
+                        "listed 2, changed 0, removed 0, bad 0, without position 0, missing but kept 1",
+                        "listed 2, changed 0, removed 1",
+                        "listed 0, changed 0, removed 0, bad 0, without position 0, missing but kept 2",
+                        "listed 0, changed 0, removed 2"));
+    }
+
+    @Test
+    void shouldWarnOnceOfAnIncompleteAnswerAndOfAStationThatTheWorldModelLacks() throws Exception {
+        cluster.startStack(List.of(place("station/1", "POINT (8 49)"), place("station/2", "POINT (8 50)")));
+        server.serve(stations(3, 1, 2, 3));
+        ChildProcess source = source().awaitReady();
+        eventually(() -> assertThat(source.output()).contains("in no aggregate of a place: station/3."));
+
+        server.serve(stations(4, 1, 3, 4));
+        server.awaitPoll();
+
+        eventually(() -> assertThat(source.output())
+                .containsOnlyOnce("station/4.")
+                .containsOnlyOnce("in no aggregate of a place: station/3")
+                .containsOnlyOnce("so the source removes nothing: it has 3 of 4 items")
+                .contains("without position 3, missing but kept 1; the answer is incomplete"));
+        assertThat(total("removed")).isZero();
+    }
+
+    private static byte[] stations(int matched, int... ids) {
+        return IntStream.of(ids)
+                .mapToObj(id -> "{\"station_id\": \"" + id + "\", \"num_bikes_available\": 1}")
+                .collect(Collectors.joining(
+                        ",",
+                        "{\"numberMatched\": " + matched + ", \"numberReturned\": " + ids.length
+                                + ", \"data\": {\"stations\": [",
+                        "]}}"))
+                .getBytes(UTF_8);
+    }
+
+    @Test
     void shouldReportAnOutageAndKeepItsKeyToItself() throws Exception {
         server.serve(scooters("a", 2));
         ChildProcess source = source().awaitReady();
@@ -436,6 +496,12 @@ class FeedSourceIT {
                     .hasSizeGreaterThan(1_000)
                     .containsExactlyInAnyOrderElementsOf(visits.get(true));
         });
+    }
+
+    private static byte[] vehiclePositions(String... ids) {
+        return vehiclePositions(Stream.of(ids)
+                .map(id -> new String[] {id, "2024-03-01T07:00:00Z", "", "", "", "49.4", "8.6"})
+                .toList());
     }
 
     private static byte[] vehiclePositions(Collection<String[]> rows) {

@@ -2,25 +2,19 @@ package io.hereabouts.connectors.replay.kafka;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
@@ -41,9 +35,6 @@ public final class EntityCheckingSink implements PublicationSink {
 
     private static final int SAMPLE_SIZE = 1_000;
     private static final Duration DELAY = Duration.ofSeconds(5);
-
-    /** The maximum number of the world model's ids that are kept in memory, to choose an example for the warning. */
-    private static final int MAX_EXAMPLES = 100_000;
 
     private record Sent(String entity, boolean isLocated) {}
 
@@ -165,28 +156,10 @@ public final class EntityCheckingSink implements PublicationSink {
     }
 
     private void compareWithWorld(List<Sent> first) {
-        Set<String> published = first.stream().map(Sent::entity).collect(Collectors.toSet());
-        Set<String> known = new HashSet<>();
-        Set<String> others = new LinkedHashSet<>();
-        TopicReader.readAll(kafka, topics.entities(), record -> {
-            String id = new String(record.key(), StandardCharsets.UTF_8);
-            Set<String> ids = published.contains(id) ? known : others;
-            if (record.value() == null) {
-                ids.remove(id);
-            } else if (ids.size() < MAX_EXAMPLES) {
-                ids.add(id);
-            }
-        });
-        if (!known.isEmpty() || others.isEmpty()) {
-            return;
-        }
-        String example = first.get(0).entity();
-        String ofWorld = others.stream()
-                .filter(id -> id.endsWith(example) || example.endsWith(id) || id.equalsIgnoreCase(example))
-                .findFirst()
-                .orElse(others.iterator().next());
-        onWarning.accept("none of the first published entities is in the world model, so they are in no neighborhood."
-                + " The mapping makes ids such as '" + example + "', and the world model has ids such as '" + ofWorld
-                + "'; check \"entity\" in the mapping");
+        List<String> published = first.stream().map(Sent::entity).toList();
+        UnknownEntities.among(published, kafka, topics)
+                .filter(UnknownEntities::areAll)
+                .ifPresent(unknown -> onWarning.accept("none of the first published entities is in the world model, so"
+                        + " they are in no neighborhood. " + unknown.adviceOnMapping()));
     }
 }

@@ -9,27 +9,32 @@ import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.FeedListing.UnusableException;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.connectors.source.feed.MissingItems.Extent;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.fetch.FetchException;
 import io.hereabouts.runtime.fetch.HttpResource;
-import io.hereabouts.runtime.fetch.HttpResource.Answer;
+import io.hereabouts.runtime.fetch.PagedFetch;
+import io.hereabouts.runtime.fetch.PagedFetch.Answer;
+import io.hereabouts.runtime.fetch.PagesInMemory;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,13 +52,25 @@ final class FeedSource implements Connector {
     private static final Duration KAFKA_RETRY = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The last usable answer, and when the feed has last confirmed it, in milliseconds since 1970. */
-    private record Poll(RowMapping mapping, FeedListing listing, Map<String, String> conditions, long time) {}
+    /**
+     * The last usable answer.
+     *
+     * @param time when the feed has last confirmed the answer, in milliseconds since 1970
+     * @param kept the published items that the answer lacks, but does not remove
+     */
+    private record Poll(RowMapping mapping, FeedListing listing, Answer answer, long time, Set<RetainedKey> kept) {
+
+        FeedListing toApply() {
+            return listing.keeping(kept.stream().map(RetainedKey::entity).collect(Collectors.toSet()));
+        }
+    }
 
     private final FeedSourceConfig config;
     private final FeedWriter writer;
     private final RulesFollower rules;
+    private final FeedEntityCheck entityCheck;
     private final PollSchedule schedule;
+    private final MissingItems missing = new MissingItems();
     private final Counter polls;
     private final Counter failedPolls;
     private final Counter published;
@@ -69,10 +86,16 @@ final class FeedSource implements Connector {
     private boolean isReported;
     private List<String> ruleWarnings = List.of();
 
-    private FeedSource(FeedSourceConfig config, FeedWriter writer, RulesFollower rules, MeterRegistry metrics) {
+    private FeedSource(
+            FeedSourceConfig config,
+            FeedWriter writer,
+            RulesFollower rules,
+            FeedEntityCheck entityCheck,
+            MeterRegistry metrics) {
         this.config = config;
         this.writer = writer;
         this.rules = rules;
+        this.entityCheck = entityCheck;
         this.schedule = new PollSchedule(config.every());
         this.polls = metrics.counter("hereabouts.source.feed.polls", "outcome", "ok");
         this.failedPolls = metrics.counter("hereabouts.source.feed.polls", "outcome", "failed");
@@ -82,8 +105,13 @@ final class FeedSource implements Connector {
         this.bad = metrics.counter("hereabouts.source.feed.items", "outcome", "bad");
     }
 
-    static FeedSource launch(FeedSourceConfig config, FeedWriter writer, RulesFollower rules, MeterRegistry metrics) {
-        FeedSource source = new FeedSource(config, writer, rules, metrics);
+    static FeedSource launch(
+            FeedSourceConfig config,
+            FeedWriter writer,
+            RulesFollower rules,
+            FeedEntityCheck entityCheck,
+            MeterRegistry metrics) {
+        FeedSource source = new FeedSource(config, writer, rules, entityCheck, metrics);
         Gauge.builder("hereabouts.source.feed.up", () -> source.feedProblem == null ? 1 : 0)
                 .register(metrics);
         Gauge.builder("hereabouts.source.feed.listed", source::listed).register(metrics);
@@ -94,6 +122,7 @@ final class FeedSource implements Connector {
 
     private void run() {
         try (rules;
+                entityCheck;
                 writer) {
             while (true) {
                 Duration wait = poll();
@@ -117,17 +146,18 @@ final class FeedSource implements Connector {
     private Duration poll() throws ConnectorException, InterruptedException {
         Poll before = last;
         try {
-            ByteArrayOutputStream body = new ByteArrayOutputStream();
-            Answer answer = config.feed().fetch(before == null ? Map.of() : before.conditions, LIMITS, body);
+            PagesInMemory store = new PagesInMemory();
+            Answer answer = PagedFetch.run(
+                    config.feed(), before == null ? Map.of() : before.answer.conditions(), LIMITS, store);
             long now = System.currentTimeMillis();
-            if (before != null && !answer.isModified()) {
-                last = new Poll(before.mapping, before.listing, before.conditions, now);
+            if (before != null && answer.pages() == 0) {
+                accept(before.mapping, before.listing, before.answer, now);
             } else {
-                byte[] bytes = body.toByteArray();
+                List<byte[]> pages = store.first(answer.pages());
                 RowMapping mapping = before != null ? before.mapping : config.mapping();
-                mapping = mapping != null ? mapping : ReadyMappings.fitting(bytes, now, config.out());
-                last = new Poll(mapping, FeedListing.of(mapping, bytes, now), answer.conditions(), now);
-                schedule.onAnswer(bytes);
+                mapping = mapping != null ? mapping : ReadyMappings.fitting(pages.get(0), now, config.out());
+                accept(mapping, FeedListing.of(mapping, pages, now), answer, now);
+                schedule.onAnswer(pages.get(0));
             }
         } catch (FetchException e) {
             return fail(e.getMessage(), e.retryAfter());
@@ -145,6 +175,20 @@ final class FeedSource implements Connector {
         return schedule.afterSuccess();
     }
 
+    private void accept(RowMapping mapping, FeedListing listing, Answer answer, long now) {
+        Poll before = last;
+        if (answer.whyIncomplete() != null && (before == null || before.answer.whyIncomplete() == null)) {
+            LOG.warn(
+                    "The answer of {} is incomplete, so the source removes nothing: {}. Ask for a larger page, or"
+                            + " for fewer items",
+                    config.feed(),
+                    answer.whyIncomplete());
+        }
+        Set<RetainedKey> kept = missing.onPoll(writer.published().keys(), listing, Extent.of(answer), now);
+        last = new Poll(mapping, listing, answer, now, kept);
+        entityCheck.offer(listing);
+    }
+
     private Duration fail(@Nullable String problem, Duration retryAfter) {
         feedProblem = String.valueOf(problem);
         failedPolls.increment();
@@ -157,7 +201,7 @@ final class FeedSource implements Connector {
         Freshness freshness = Freshness.of(rules.current().rules());
         warnOnce(freshness.warnings(poll.listing, schedule.interval()));
         try {
-            FeedChanges changes = writer.apply(poll.listing, poll.mapping, freshness, poll.time, now);
+            FeedChanges changes = writer.apply(poll.toApply(), poll.mapping, freshness, poll.time, now);
             published.increment(changes.updates().size());
             changed.increment(changes.items(FeedMark.CHANGE).size());
             removed.increment(changes.removed().size());
@@ -188,6 +232,9 @@ final class FeedSource implements Connector {
                         + changes.removed().size() + ", bad " + listing.bad()
                         + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")")
                         + (changes.goneBack() == 0 ? "" : ", time gone back " + changes.goneBack())
+                        + ", without position " + listing.countWithoutPosition()
+                        + (poll.kept.isEmpty() ? "" : ", missing but kept " + poll.kept.size())
+                        + (poll.answer.whyIncomplete() == null ? "" : "; the answer is incomplete")
                         + schedule.longerTtl()
                                 .map(ttl -> "; the feed's ttl delays the next poll by " + ttl.toSeconds() + " s")
                                 .orElse(""));

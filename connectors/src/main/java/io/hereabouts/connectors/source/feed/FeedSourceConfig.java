@@ -44,7 +44,8 @@ public record FeedSourceConfig(
                 Settings.descriptorLimits(settings),
                 outcome -> {});
         try {
-            return FeedSource.launch(this, new FeedWriter(id, settings, topics), rules, metrics);
+            FeedEntityCheck entityCheck = new FeedEntityCheck(Settings.kafka(settings), topics);
+            return FeedSource.launch(this, new FeedWriter(id, settings, topics), rules, entityCheck, metrics);
         } catch (InvalidSettingsException | RuntimeException e) {
             rules.close();
             throw e;

@@ -232,7 +232,7 @@ final class FeedWriter implements AutoCloseable {
 
     private void publish(List<RecordMapper.Mapped> publications) throws SinkFailedException, InterruptedException {
         if (sink == null) {
-            sink = sinks.open();
+            sink = sinks.openUnchecked();
         }
         for (RecordMapper.Mapped publication : publications) {
             publication.sendTo(sink);

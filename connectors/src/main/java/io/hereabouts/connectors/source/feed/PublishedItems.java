@@ -6,6 +6,7 @@ import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,10 @@ final class PublishedItems {
     /** @param entry null if the item has been removed */
     void put(RetainedKey key, @Nullable PublishedItem entry) {
         entries.compute(key, (same, before) -> entry);
+    }
+
+    Set<RetainedKey> keys() {
+        return Collections.unmodifiableSet(entries.keySet());
     }
 
     boolean isEmpty() {
@@ -95,7 +100,7 @@ final class PublishedItems {
         return next;
     }
 
-    private static boolean hasEnded(FeedItem item, long now) {
+    static boolean hasEnded(FeedItem item, long now) {
         return item.metadata().expires().orElse(Long.MAX_VALUE) <= now;
     }
 

@@ -217,6 +217,9 @@ class PublishedItemsTest {
     void shouldReadAWholeFleetButNotAPartOfALargerOne() throws Exception {
         assertThat(listing(fleet(50_000)).items()).hasSize(50_000);
         assertThatThrownBy(() -> listing(fleet(50_001))).hasMessage("each: a feed may have 50000 items");
+        byte[] page = ("{\"t\": 1, \"vans\": [" + fleet(25_001).replace("id", "\"id\"") + "]}").getBytes(UTF_8);
+        assertThatThrownBy(() -> FeedListing.of(RowMapping.parseForFeed(MAPPING), List.of(page, page), now))
+                .hasMessageStartingWith("each: a feed may have 50000 items");
     }
 
     private static String fleet(int size) {

@@ -52,6 +52,9 @@ public final class Mapping {
     private static final String NO_ENTITY =
             "cannot name an entity, expected WKT, GeoJSON, CIRCLE, ENVELOPE or AROUND (meters)";
 
+    private static final Comparator<Derived> BY_TIME =
+            Comparator.comparingLong(one -> one.metadata().time().orElse(Long.MAX_VALUE));
+
     private final MappingLimits limits;
     private final PayloadFormat format;
     private final @Nullable RuleValue each;
@@ -297,6 +300,31 @@ public final class Mapping {
         return derive(input, List.of(), 0, limits.items());
     }
 
+    /** Makes the publications of the pages of one input. The limits on items and bytes hold for all pages together. */
+    public Derivation derive(List<? extends MappingInput> pages) {
+        List<Derived> publications = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
+        long bytes = 0;
+        for (MappingInput page : pages) {
+            Derivation derived = derive(page);
+            if (pages.size() == 1) {
+                return derived;
+            }
+            publications.addAll(derived.publications());
+            problems.addAll(derived.problems());
+            for (Derived one : derived.publications()) {
+                bytes += one.payload().remaining() + one.metadata().geofenceLength();
+            }
+            if (publications.size() + problems.size() > limits.items() || bytes > limits.totalBytes()) {
+                String excess = "a %s may have %d items with %d bytes"
+                        .formatted(limits.input(), limits.items(), limits.totalBytes());
+                return new Derivation(List.of(), List.of(new Problem(0, "each", excess, 1)));
+            }
+        }
+        publications.sort(BY_TIME);
+        return new Derivation(publications, problems);
+    }
+
     Derivation derive(MappingInput input, List<String> levels, int addedBytes, int maxItems) {
         Evaluation evaluation = new Evaluation(input, levels, format, limits, addedBytes);
         List<Derived> publications = new ArrayList<>();
@@ -311,7 +339,7 @@ public final class Mapping {
         } catch (MissingValueException e) {
             return new Derivation(List.of(), List.of(new Problem(null, "payload", e.reason(), 1)));
         }
-        publications.sort(Comparator.comparingLong(one -> one.metadata().time().orElse(Long.MAX_VALUE)));
+        publications.sort(BY_TIME);
         return new Derivation(publications, problems);
     }
 

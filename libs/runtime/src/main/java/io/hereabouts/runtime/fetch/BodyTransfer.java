@@ -2,7 +2,6 @@ package io.hereabouts.runtime.fetch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.hereabouts.runtime.fetch.HttpResource.Limits;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import java.io.BufferedInputStream;
@@ -18,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Copies the body of one answer within its limits, and decompresses it. The JDK's client has no timeout for a body, so
+ * Copies the body of one response within its limits, and decompresses it. The JDK's client has no timeout for a body, so
  * another thread reads it, and the caller waits. The caller must close the body afterwards, which ends that thread.
  */
 final class BodyTransfer {
@@ -30,30 +29,22 @@ final class BodyTransfer {
 
     private final InputStream from;
     private final OutputStream to;
-    private final Limits limits;
+    private final Allowance allowance;
     private volatile long lastReadNanos = System.nanoTime();
 
-    BodyTransfer(InputStream from, OutputStream to, Limits limits) {
+    BodyTransfer(InputStream from, OutputStream to, Allowance allowance) {
         this.from = from;
         this.to = to;
-        this.limits = limits;
+        this.allowance = allowance;
     }
 
-    /**
-     * Copies the body, and returns whether it was in gzip.
-     *
-     * @param startNanos the {@link System#nanoTime} from which the time limit counts
-     */
-    boolean run(long startNanos) throws FetchException, InterruptedException {
+    /** Copies the body, and returns whether it was in gzip. */
+    boolean run() throws FetchException, InterruptedException {
         FutureTask<Boolean> copy = new FutureTask<>(this::copy);
         DaemonThreads.named("hereabouts-fetch").newThread(copy).start();
         while (true) {
-            long untilLimit = limits.time().toNanos() - (System.nanoTime() - startNanos);
+            long untilLimit = allowance.remainingTime().toNanos();
             long untilIdle = HttpResource.IDLE_TIMEOUT.toNanos() - (System.nanoTime() - lastReadNanos);
-            if (untilLimit <= 0) {
-                throw new FetchException(
-                        "the answer has not ended within " + limits.time().toSeconds() + " s");
-            }
             if (untilIdle <= 0) {
                 throw new FetchException("the answer has stalled for " + HttpResource.IDLE_TIMEOUT.toSeconds() + " s");
             }
@@ -71,11 +62,12 @@ final class BodyTransfer {
     }
 
     private boolean copy() throws IOException {
-        InputStream received = new BufferedInputStream(new Limited(from));
+        InputStream received = new BufferedInputStream(new Limited(from, /* isDecompressed= */ false));
         received.mark(2);
         boolean isGzip = (received.read() | received.read() << 8) == GZIPInputStream.GZIP_MAGIC;
         received.reset();
-        try (InputStream body = isGzip ? new Limited(new GZIPInputStream(received)) : received) {
+        try (InputStream body =
+                new Limited(isGzip ? new GZIPInputStream(received) : received, /* isDecompressed= */ true)) {
             byte[] start = body.readNBytes(EXAMINED_BYTES);
             if (start.length == 0 || HTML.matcher(new String(start, UTF_8)).lookingAt()) {
                 throw new FetchException("the answer is " + (start.length == 0 ? "empty" : "an HTML page, not data"));
@@ -88,20 +80,18 @@ final class BodyTransfer {
 
     /** Fails when more bytes than the limit have been read. */
     private final class Limited extends FilterInputStream {
-        private long bytes;
+        private final boolean isDecompressed;
 
-        Limited(InputStream in) {
+        Limited(InputStream in, boolean isDecompressed) {
             super(in);
+            this.isDecompressed = isDecompressed;
         }
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
             int count = in.read(buffer, offset, length);
             lastReadNanos = System.nanoTime();
-            bytes += Math.max(0, count);
-            if (bytes > limits.bytes()) {
-                throw new FetchException("the answer has more than " + limits.bytes() + " bytes");
-            }
+            allowance.charge(Math.max(0, count), isDecompressed);
             return count;
         }
     }

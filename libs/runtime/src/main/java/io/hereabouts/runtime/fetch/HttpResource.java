@@ -39,7 +39,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A URL that is fetched with GET, together with the header fields for its requests (RFC 9110).
+ * A URL that {@link PagedFetch} fetches with GET, together with the header fields for its requests (RFC 9110).
  *
  * <p>Any part of the URL after the host, and any header field, may be a key. {@link #toString} and all errors therefore
  * show only the scheme, the host and the port. After a redirect to another host, the header fields are not sent, and a
@@ -65,22 +65,28 @@ public final class HttpResource {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     /**
-     * The limits of one answer.
+     * The limits of one answer, for all its pages together.
      *
-     * @param bytes the size of the body, both before and after decompression
-     * @param time the time from the first request to the end of the body
+     * @param bytes the size of the bodies, both before and after decompression
+     * @param time the time from the first request to the end of the last body
      */
     public record Limits(long bytes, Duration time) {}
 
+    /** @param isOwnHost false after a redirect to another host, which must get no key */
+    record Target(URI url, boolean isOwnHost) {}
+
     /**
-     * What a server has said about its answer.
+     * The response to the request for one page; see {@link PagedFetch.Answer}.
      *
+     * @param target where the redirects have led
      * @param isModified false if the server has answered 304 to a conditional request, and so has sent no body
-     * @param conditions the header fields that make the next request conditional
-     * @param mayBeTruncated true if only the end of the connection has marked the end of the body. A broken connection
-     *     then looks like a complete answer (RFC 9112, section 6.3), unless the body is in gzip.
      */
-    public record Answer(boolean isModified, Map<String, String> conditions, boolean mayBeTruncated) {}
+    record Response(
+            Target target,
+            boolean isModified,
+            Map<String, String> conditions,
+            boolean mayBeTruncated,
+            List<String> linkFields) {}
 
     private final HttpClient client;
     private final URI url;
@@ -158,7 +164,7 @@ public final class HttpResource {
         });
     }
 
-    private static URI parse(String text) {
+    static URI parse(String text) {
         String expected = ", expected http://host/path or https://host/path";
         try {
             URI url = new URI(text);
@@ -190,33 +196,32 @@ public final class HttpResource {
         return url.getPath().substring(url.getPath().lastIndexOf('/') + 1);
     }
 
+    Target target() {
+        return new Target(url, /* isOwnHost= */ true);
+    }
+
     /**
-     * Fetches the resource, and follows redirects. A body in gzip is decompressed, whatever its header says.
+     * Fetches one page, and follows redirects.
      *
-     * @param conditions the conditions of the last {@link Answer}; empty for an unconditional request
      * @param body receives the body, on another thread. After an exception, it may have received a part.
-     * @throws FetchException if the server does not answer with 200 or 304, or its answer is empty, is an HTML page,
-     *     is incomplete or exceeds a limit
      */
-    public Answer fetch(Map<String, String> conditions, Limits limits, OutputStream body)
+    Response fetch(Target page, Map<String, String> conditions, Allowance allowance, OutputStream body)
             throws FetchException, InterruptedException {
-        long start = System.nanoTime();
         try {
-            URI target = url;
-            boolean isOwnHost = true;
+            Target target = page;
             for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
                 HttpResponse<InputStream> response = client.send(
-                        request(target, isOwnHost ? headers : Map.of(), conditions, limits),
+                        request(target, conditions, allowance.remainingTime()),
                         HttpResponse.BodyHandlers.ofInputStream());
                 try (InputStream content = response.body()) {
                     if (!REDIRECTS.contains(response.statusCode())) {
-                        return answer(response, conditions, new BodyTransfer(content, body, limits), start);
+                        return read(target, response, conditions, new BodyTransfer(content, body, allowance));
                     }
                 }
-                URI next = location(target, response.headers());
-                isOwnHost &= isSameHost(target, next);
-                checkRedirect(target, next, isOwnHost);
-                target = next;
+                URI next = location(target.url, response.headers());
+                boolean isOwnHost = target.isOwnHost && isSameHost(target.url, next);
+                checkRedirect(target.url, next, isOwnHost);
+                target = new Target(next, isOwnHost);
             }
             throw new FetchException("the server has redirected more than " + MAX_REDIRECTS + " times");
         } catch (FetchException e) {
@@ -228,38 +233,41 @@ public final class HttpResource {
         }
     }
 
-    private static HttpRequest request(
-            URI target, Map<String, String> own, Map<String, String> conditions, Limits limits) {
+    private HttpRequest request(Target target, Map<String, String> conditions, Duration time) {
         // Over plain HTTP, the default of HTTP/2 asks for an upgrade, which some servers answer with an error.
-        HttpRequest.Builder request = HttpRequest.newBuilder(target)
+        HttpRequest.Builder request = HttpRequest.newBuilder(target.url)
                 .version(HttpClient.Version.HTTP_1_1)
-                .timeout(limits.time.compareTo(IDLE_TIMEOUT) < 0 ? limits.time : IDLE_TIMEOUT)
+                .timeout(time.compareTo(IDLE_TIMEOUT) < 0 ? time : IDLE_TIMEOUT)
                 .header("User-Agent", USER_AGENT)
                 .header("Accept-Encoding", "gzip");
         conditions.forEach(request::setHeader);
-        own.forEach(request::setHeader);
+        if (target.isOwnHost) {
+            headers.forEach(request::setHeader);
+        }
         return request.build();
     }
 
-    private static Answer answer(
-            HttpResponse<?> response, Map<String, String> conditions, BodyTransfer transfer, long startNanos)
+    private static Response read(
+            Target target, HttpResponse<?> response, Map<String, String> conditions, BodyTransfer transfer)
             throws FetchException, InterruptedException {
         HttpHeaders fields = response.headers();
+        List<String> links = fields.allValues("Link");
         int status = response.statusCode();
         if (status == 304 && !conditions.isEmpty()) {
-            return new Answer(/* isModified= */ false, conditions, /* mayBeTruncated= */ false);
+            return new Response(target, /* isModified= */ false, conditions, /* mayBeTruncated= */ false, links);
         }
         if (status != 200) {
             String advice = status == 401 || status == 403 ? "; check the key" : "";
-            throw new FetchException("the server has answered with status " + status + advice, retryAfter(fields));
+            throw new FetchException(
+                    "the server has answered with status " + status + advice, status, retryAfter(fields));
         }
         Map<String, String> next = new TreeMap<>();
         fields.firstValue("ETag").ifPresent(tag -> next.put("If-None-Match", tag));
         fields.firstValue("Last-Modified").ifPresent(time -> next.put("If-Modified-Since", time));
-        boolean isGzip = transfer.run(startNanos);
+        boolean isGzip = transfer.run();
         boolean hasLength = fields.firstValue("Content-Length").isPresent()
                 || fields.firstValue("Transfer-Encoding").orElse("").equalsIgnoreCase("chunked");
-        return new Answer(/* isModified= */ true, next, /* mayBeTruncated= */ !hasLength && !isGzip);
+        return new Response(target, /* isModified= */ true, next, /* mayBeTruncated= */ !hasLength && !isGzip, links);
     }
 
     private static Duration retryAfter(HttpHeaders fields) {
@@ -285,9 +293,14 @@ public final class HttpResource {
         }
     }
 
-    /** Another port counts as another host, except in the usual redirect from HTTP to HTTPS. */
-    private static boolean isSameHost(URI from, URI to) {
-        return from.getHost().equalsIgnoreCase(to.getHost()) && from.getPort() == to.getPort();
+    /** Another port counts as another host, except for the default ports of HTTP and HTTPS. */
+    static boolean isSameHost(URI from, URI to) {
+        return from.getHost().equalsIgnoreCase(to.getHost())
+                && (from.getPort() == to.getPort() || (hasDefaultPort(from) && hasDefaultPort(to)));
+    }
+
+    private static boolean hasDefaultPort(URI url) {
+        return url.getPort() < 0 || url.getPort() == (url.getScheme().equalsIgnoreCase("https") ? 443 : 80);
     }
 
     private void checkRedirect(URI from, URI to, boolean isOwnHost) throws FetchException {
@@ -320,7 +333,7 @@ public final class HttpResource {
                 + Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("(?s):? *\".*", "");
     }
 
-    private static String origin(URI url) {
+    static String origin(URI url) {
         return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }
 

@@ -11,14 +11,15 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.hereabouts.runtime.fetch.HttpResource.Answer;
 import io.hereabouts.runtime.fetch.HttpResource.Limits;
+import io.hereabouts.runtime.fetch.PagedFetch.Answer;
 import io.hereabouts.runtime.settings.PemFiles;
 import io.hereabouts.testkit.process.EdgeKeystore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -28,11 +29,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpResourceTest {
 
@@ -41,7 +46,7 @@ class HttpResourceTest {
 
     private final List<HttpServer> servers = new ArrayList<>();
     private final List<Headers> requests = new CopyOnWriteArrayList<>();
-    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private final PagesInMemory pages = new PagesInMemory();
 
     @AfterEach
     void stop() {
@@ -61,11 +66,11 @@ class HttpResourceTest {
             }
         }));
 
-        Answer first = resource.fetch(Map.of(), LIMITS, body);
-        Answer second = resource.fetch(first.conditions(), LIMITS, body);
+        Answer first = fetch(resource);
+        Answer second = PagedFetch.run(resource, first.conditions(), LIMITS, new PagesInMemory());
 
-        assertThat(List.of(first.isModified(), second.isModified())).containsExactly(true, false);
-        assertThat(body.toString(UTF_8)).isEqualTo("key=" + KEY);
+        assertThat(List.of(first.pages(), second.pages())).containsExactly(1, 0);
+        assertThat(new String(pages.first(1).get(0), UTF_8)).isEqualTo("key=" + KEY);
         assertThat(requests.get(1).getFirst("If-Modified-Since")).isEqualTo("Sat, 02 Jan 2027 10:00:00 GMT");
         assertThat(requests).allSatisfy(request -> {
             assertThat(request.getFirst("User-Agent")).startsWith("Hereabouts/");
@@ -80,9 +85,9 @@ class HttpResourceTest {
         String own = serve(exchange ->
                 redirect(exchange, exchange.getRequestURI().getPath().equals("/new") ? other + "/feed" : "/new"));
 
-        withKey(own.replace("//", "//ann:" + KEY + "@")).fetch(Map.of(), LIMITS, body);
+        fetch(withKey(own.replace("//", "//ann:" + KEY + "@")));
 
-        assertThat(body.toString(UTF_8)).isEqualTo("moved");
+        assertThat(new String(pages.first(1).get(0), UTF_8)).isEqualTo("moved");
         assertThat(requests).map(request -> request.getFirst("X-Key")).containsExactly(KEY, KEY, null);
         assertThat(requests)
                 .map(request -> request.getFirst("Authorization"))
@@ -130,6 +135,132 @@ class HttpResourceTest {
                 .hasMessageContaining("an HTML page");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'links': [{'rel': 'self', 'href': 'x'}, {'href': 'http://HOST/feed?page=2', 'rel': 'next'}]",
+                "'links': [{'rel': 'next', 'type': 'text/html', 'href': 'x'}, {'rel': 'next', 'href': '?page=2'}]",
+                "'links': {'prev': null, 'next': 'feed?page=2#top'}",
+                "'_links': {'next': {'href': '/feed?page=2'}}",
+                "'@odata.nextLink': 'http://HOST/feed?page=2'"
+            })
+    void shouldFollowALinkInTheBodyWithTheKeysOfTheFirstRequest(String link) throws Exception {
+        HttpHandler second = json(query -> "{'next': 'soon', 'features': [{}], 'query': '" + query + "'}");
+        HttpHandler first = json(query -> "{'features': [{'id': 1}, {'id': 2}], 'numberMatched': 3, " + link + "}");
+
+        Answer answer = fetch(withKey(serve(exchange -> {
+            exchange.getResponseHeaders().add("ETag", "\"1\"");
+            (exchange.getRequestURI().toString().startsWith("/feed?page") ? second : first).handle(exchange);
+        })));
+
+        assertThat(answer).isEqualTo(new Answer(2, Map.of(), false, null));
+        assertThat(bodiesOf(answer).get(1)).contains("page=2&key=" + KEY);
+        assertThat(requests).map(request -> request.getFirst("X-Key")).containsExactly(KEY, KEY);
+    }
+
+    @Test
+    void shouldFollowALinkInAHeaderFieldEvenIfTheFirstPageIsNotModified() throws Exception {
+        HttpResource resource = withKey(serve(exchange -> {
+            String query = exchange.getRequestURI().getQuery();
+            exchange.getResponseHeaders().add("Link", "<?page=0>; title=\"a, b; rel=next\"; rel=prev");
+            if (!query.contains("page")) {
+                exchange.getResponseHeaders().add("Link", "<x>; rel=first, <?page=2,3&KEY=a b>; REL=\"last next\"");
+            }
+            if (exchange.getRequestHeaders().containsKey("If-None-Match")) {
+                exchange.sendResponseHeaders(304, -1);
+            } else {
+                send(exchange, query.getBytes(UTF_8));
+            }
+        }));
+
+        Answer answer = PagedFetch.run(resource, Map.of("If-None-Match", "\"1\""), LIMITS, pages);
+
+        assertThat(bodiesOf(answer)).containsExactly("key=" + KEY, "page=2,3&KEY=a b");
+    }
+
+    @Test
+    void shouldKeepTlsIfAServerBehindAProxyLinksToHttp() throws Exception {
+        URI page = URI.create("https://example.org/items");
+
+        assertThat(PageUrls.resolve(page, "http://example.org:80/items?offset=10"))
+                .hasToString("https://example.org/items?offset=10");
+    }
+
+    @Test
+    void shouldSendNoKeyToThePagesOfAHostToWhichItWasRedirected() throws Exception {
+        String other = serve(json(query -> query.equals("page=1") ? linkTo("?page=2") : "'" + query + "'"));
+
+        Answer answer = fetch(withKey(serve(exchange -> redirect(exchange, other + "/items?page=1"))));
+
+        assertThat(bodiesOf(answer)).last().isEqualTo("\"page=2\"");
+        assertThat(requests).map(request -> request.getFirst("X-Key")).containsExactly(KEY, null, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'exceededTransferLimit': true", "'properties': {'exceededTransferLimit': true}"})
+    void shouldContinueAfterATransferLimitAtTheNextOffset(String limit) throws Exception {
+        Map<String, String> byQuery = Map.of(
+                "key=" + KEY, "{'features': [{'id': 1}, {'id': 2}], " + limit + "}",
+                "key=" + KEY + "&resultOffset=2", "{" + limit + ", 'features': [{'id': 3}]}",
+                "key=" + KEY + "&resultOffset=3", "{'features': [{'id': 4}]}");
+
+        assertThat(fetch(withKey(serve(json(byQuery::get))))).isEqualTo(new Answer(3, Map.of(), false, null));
+    }
+
+    @Test
+    void shouldSayThatAnAnswerIsIncompleteIfItsRestCannotBeFetched() throws Exception {
+        String limited = "{'features': [{'id': 1}], 'exceededTransferLimit': true}";
+        HttpHandler ignoring = json(query -> limited);
+        String error = "{'error': {'code': 400, 'message': 'Pagination is not supported.'}}";
+
+        for (HttpHandler server : List.of(
+                ignoring,
+                json(query -> query.contains("resultOffset") ? error : limited),
+                withLaterStatus(400, ignoring),
+                json(query -> "{'features': [], 'exceededTransferLimit': true}"))) {
+            Answer answer = fetch(withKey(serve(server)));
+
+            assertThat(answer.pages()).isOne();
+            assertThat(answer.whyIncomplete()).contains("exceededTransferLimit");
+        }
+        assertThat(fetch(withKey(serve(json(query -> "{'bbox': [1, 2, 3, 4], 'features': [{}], 'numberMatched': 2}"))))
+                        .whyIncomplete())
+                .isEqualTo("it has 1 of 2 items, and no link to the rest");
+        assertThat(failureOf(withLaterStatus(503, ignoring), LIMITS))
+                .hasMessage("after page 1, the server has answered with status 503");
+    }
+
+    private static HttpHandler withLaterStatus(int status, HttpHandler firstPage) {
+        return exchange -> {
+            if (exchange.getRequestURI().getQuery().contains("&")) {
+                exchange.sendResponseHeaders(status, -1);
+                exchange.close();
+            } else {
+                firstPage.handle(exchange);
+            }
+        };
+    }
+
+    @Test
+    void shouldRefuseAnEndlessChainALoopAndALinkToAnotherHost() throws Exception {
+        String other = serve(exchange -> send(exchange, "[]".getBytes(UTF_8)));
+        AtomicInteger page = new AtomicInteger();
+        HttpHandler endless = json(query -> linkTo("?page=" + page.incrementAndGet()));
+
+        assertThat(failureOf(json(query -> linkTo(other + "/" + KEY + "?" + query)), LIMITS))
+                .hasMessageContaining("leads to another host, " + other + ";");
+        assertThat(requests).hasSize(1);
+        assertThat(failureOf(json(query -> linkTo("file:///" + KEY)), LIMITS)).hasMessageContaining("no valid");
+        assertThat(failureOf(json(query -> linkTo(query.contains("page") ? "/feed" : "?page=2")), LIMITS))
+                .hasMessageMatching("after page 2, .* a loop");
+        assertThat(failureOf(endless, new Limits(1_000, LIMITS.time())))
+                .hasMessageMatching("after page 1., the answer has more than 1000 bytes");
+        assertThat(failureOf(endless, new Limits(100_000, Duration.ofMillis(100))))
+                .hasMessageMatching(".*(has not ended within|has not answered in time).*");
+        assertThat(failureOf(endless, new Limits(100_000, Duration.ofMinutes(5))))
+                .hasMessageStartingWith("after page 1000, the answer has still not ended");
+    }
+
     @Test
     void shouldTrustAPrivateCertificateAuthorityOnlyIfItIsGiven(@TempDir Path keys) throws Exception {
         EdgeKeystore files = EdgeKeystore.make(keys, "dns:localhost");
@@ -143,10 +274,10 @@ class HttpResourceTest {
         HttpResource resource =
                 withKey("https://localhost:" + server.getAddress().getPort());
 
-        assertThatThrownBy(() -> resource.fetch(Map.of(), LIMITS, body)).hasMessageContaining("certification path");
-        resource.trusting(PemFiles.trust("", files.certificate())).fetch(Map.of(), LIMITS, body);
+        assertThatThrownBy(() -> fetch(resource)).hasMessageContaining("certification path");
+        fetch(resource.trusting(PemFiles.trust("", files.certificate())));
 
-        assertThat(body.toString(UTF_8)).isEqualTo("[]");
+        assertThat(new String(pages.first(1).get(0), UTF_8)).isEqualTo("[]");
     }
 
     @Test
@@ -182,10 +313,35 @@ class HttpResourceTest {
         assertThat(withKey("https://ann:" + KEY + "@host:8443/" + KEY)).hasToString("https://host:8443");
     }
 
+    private Answer fetch(HttpResource resource) throws FetchException, InterruptedException {
+        return PagedFetch.run(resource, Map.of(), LIMITS, pages);
+    }
+
+    private List<String> bodiesOf(Answer answer) {
+        return pages.first(answer.pages()).stream()
+                .map(page -> new String(page, UTF_8))
+                .toList();
+    }
+
+    /** Answers with JSON that is written with single quotes, and has {@code HOST} for the server's host and port. */
+    private static HttpHandler json(Function<String, String> bodyOfQuery) {
+        return exchange -> {
+            // On a connection that is kept, the JDK's server delays each body by 40 ms.
+            exchange.getResponseHeaders().add("Connection", "close");
+            String body = bodyOfQuery.apply(exchange.getRequestURI().getQuery());
+            String host = exchange.getRequestHeaders().getFirst("Host");
+            send(exchange, body.replace('\'', '"').replace("HOST", host).getBytes(UTF_8));
+        };
+    }
+
+    private static String linkTo(String next) {
+        return "{'features': [], 'links': [{'rel': 'next', 'href': '" + next + "'}]}";
+    }
+
     private FetchException failureOf(HttpHandler handler, Limits limits) throws IOException {
         HttpResource resource = withKey(serve(handler));
         FetchException failure =
-                catchThrowableOfType(FetchException.class, () -> resource.fetch(Map.of(), limits, body));
+                catchThrowableOfType(FetchException.class, () -> PagedFetch.run(resource, Map.of(), limits, pages));
         assertThat(failure).hasNoCause().hasMessageNotContaining(KEY);
         return failure;
     }

@@ -1,0 +1,154 @@
+package io.hereabouts.runtime.fetch;
+
+import io.hereabouts.runtime.fetch.HttpResource.Limits;
+import io.hereabouts.runtime.fetch.HttpResource.Response;
+import io.hereabouts.runtime.fetch.HttpResource.Target;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches all pages of an {@link HttpResource} once. It follows links with the relation {@code next} on the same host,
+ * and ArcGIS's {@code exceededTransferLimit}. The limits hold for all pages together. Not thread-safe.
+ */
+public final class PagedFetch {
+
+    static final int MAX_PAGES = 1_000;
+
+    /**
+     * What a server has said about its answer.
+     *
+     * @param pages the number of pages in the store that belong to the answer; 0 if the server has answered 304
+     * @param conditions the header fields that make the next request conditional. A paged answer has none, because an
+     *     unchanged first page says nothing about the other pages.
+     * @param mayBeTruncated true if only the end of the connection has marked the end of a body. A broken connection
+     *     then looks like a complete answer (RFC 9112, section 6.3), unless the body is in gzip.
+     * @param whyIncomplete null, unless the answer says that it lacks items, and these cannot be fetched
+     */
+    public record Answer(
+            int pages, Map<String, String> conditions, boolean mayBeTruncated, @Nullable String whyIncomplete) {}
+
+    private record Page(Response response, PageHints hints) {}
+
+    private final HttpResource resource;
+    private final Allowance allowance;
+    private final PageStore store;
+    private final Set<URI> requested = new HashSet<>();
+    private int pages;
+    private long items;
+    private long total;
+    private boolean mayBeTruncated;
+
+    private PagedFetch(HttpResource resource, Limits limits, PageStore store) {
+        this.resource = resource;
+        this.allowance = new Allowance(limits);
+        this.store = store;
+    }
+
+    /**
+     * Fetches the pages into a store, and follows redirects. A body in gzip is decompressed, whatever its header says.
+     *
+     * @param conditions the conditions of the last {@link Answer}; empty for an unconditional request
+     * @throws FetchException if the server does not answer with 200 or 304; if a page is empty, is HTML or is
+     *     truncated; if the pages exceed a limit or form a loop; or if a link leads to another host
+     */
+    public static Answer run(HttpResource resource, Map<String, String> conditions, Limits limits, PageStore store)
+            throws FetchException, InterruptedException {
+        PagedFetch fetch = new PagedFetch(resource, limits, store);
+        try {
+            return fetch.all(conditions);
+        } catch (FetchException e) {
+            throw fetch.pages == 0 ? e : e.after(fetch.pages);
+        } catch (IOException e) {
+            throw new FetchException("the answer cannot be stored: " + e.getMessage());
+        }
+    }
+
+    private Answer all(Map<String, String> conditions) throws IOException, InterruptedException {
+        Page page = fetch(resource.target(), conditions);
+        if (!page.response.isModified()) {
+            // A full page can stay the same while a second page appears, if the link is in a header field.
+            return page.hints.nextLink().isEmpty() ? new Answer(0, conditions, false, null) : all(Map.of());
+        }
+        while (true) {
+            count(page);
+            Optional<String> link = page.hints.nextLink();
+            if (link.isPresent()) {
+                page = afterLink(page.response.target(), link.get());
+            } else if (page.hints.exceedsTransferLimit()) {
+                page = afterTransferLimit(page);
+                if (page == null) {
+                    return answer(
+                            Map.of(), "it has exceededTransferLimit, but the server does not go on at resultOffset");
+                }
+            } else {
+                return answer(
+                        pages == 1 ? page.response.conditions() : Map.of(),
+                        items < total ? "it has " + items + " of " + total + " items, and no link to the rest" : null);
+            }
+        }
+    }
+
+    private void count(Page page) {
+        pages++;
+        items += page.hints.items();
+        // Items can come and go between two requests. The last total is the one that fits the offset of the last page.
+        total = page.hints.total().orElse(total);
+        mayBeTruncated |= page.response.mayBeTruncated();
+    }
+
+    private Page afterLink(Target page, String link) throws IOException, InterruptedException {
+        URI next = PageUrls.resolve(page.url(), link);
+        if (page.isOwnHost()) {
+            next = PageUrls.withParametersOf(resource.target().url(), next);
+        }
+        if (requested.contains(next)) {
+            throw new FetchException("the link to the next page leads back to an earlier page, which is a loop");
+        }
+        return fetch(new Target(next, page.isOwnHost()), Map.of());
+    }
+
+    /** Returns null if the server cannot page. Such a server refuses the first offset, or ignores it. */
+    private @Nullable Page afterTransferLimit(Page page) throws IOException, InterruptedException {
+        if (page.hints.items() == 0) {
+            return null;
+        }
+        Target last = page.response.target();
+        Page next;
+        try {
+            next = fetch(
+                    new Target(PageUrls.afterFeatures(last.url(), page.hints.items()), last.isOwnHost()), Map.of());
+        } catch (FetchException e) {
+            if (pages == 1 && e.isBadRequest()) {
+                return null;
+            }
+            throw e;
+        }
+        return (pages == 1 && next.hints.isBadRequest()) || next.hints.beginsLike(page.hints) ? null : next;
+    }
+
+    private Page fetch(Target target, Map<String, String> conditions) throws IOException, InterruptedException {
+        if (pages == MAX_PAGES) {
+            throw new FetchException(
+                    "the answer has still not ended; ask for larger pages, for example with limit=1000");
+        }
+        requested.add(target.url());
+        Response response;
+        try (OutputStream body = store.create(pages)) {
+            response = resource.fetch(target, conditions, allowance, body);
+        }
+        try (InputStream body = store.open(pages)) {
+            return new Page(response, PageHints.of(response.linkFields(), body));
+        }
+    }
+
+    private Answer answer(Map<String, String> conditions, @Nullable String whyIncomplete) {
+        return new Answer(pages, conditions, mayBeTruncated, whyIncomplete);
+    }
+}
