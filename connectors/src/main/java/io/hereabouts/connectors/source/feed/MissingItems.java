@@ -4,8 +4,10 @@ import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.runtime.fetch.PagedFetch.Answer;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -35,6 +37,9 @@ final class MissingItems {
     /** The items that the last complete answer has lacked, and that no answer has listed since. */
     private Set<RetainedKey> lackedBefore = new HashSet<>();
 
+    /** When the published items expire, as far as an answer has said so. An expired item does not wait. */
+    private final Map<RetainedKey, Long> ends = new HashMap<>();
+
     /**
      * Returns the published items that the listing lacks, and that must stay. Call this method once for each successful
      * poll, also if the server has answered 304.
@@ -42,6 +47,15 @@ final class MissingItems {
      * @param now in milliseconds since 1970
      */
     Set<RetainedKey> onPoll(Set<RetainedKey> published, FeedListing listing, Extent extent, long now) {
+        ends.keySet()
+                .removeIf(key -> !published.contains(key) || listing.items().containsKey(key));
+        listing.items().forEach((key, item) -> item.metadata().expires().ifPresent(end -> ends.put(key, end)));
+        return doubtful(published, listing, extent, now).stream()
+                .filter(key -> ends.getOrDefault(key, Long.MAX_VALUE) > now)
+                .collect(Collectors.toSet());
+    }
+
+    private Set<RetainedKey> doubtful(Set<RetainedKey> published, FeedListing listing, Extent extent, long now) {
         Set<RetainedKey> lacked = published.stream()
                 .filter(key -> !listing.items().containsKey(key))
                 .filter(key -> !listing.badEntities().contains(key.entity()))

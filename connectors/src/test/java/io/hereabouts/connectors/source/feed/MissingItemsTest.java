@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,5 +68,19 @@ class MissingItemsTest {
         }
 
         assertThat(states.build().collect(Collectors.joining(" "))).as(rule).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldNotKeepAnItemThatHasExpired() throws Exception {
+        RowMapping mapping = RowMapping.parseForFeed("{each: payload, to: a, entity: a, expires: item.end}");
+        long end = 1_800_000_000_000L;
+        FeedListing listed = FeedListing.of(mapping, "[{\"end\": 1800000000}]".getBytes(UTF_8), 0);
+        FeedListing empty = FeedListing.of(mapping, "[]".getBytes(UTF_8), 0);
+        Set<RetainedKey> published = listed.items().keySet();
+        MissingItems missing = new MissingItems();
+        missing.onPoll(Set.of(), listed, Extent.INCOMPLETE, end - 2);
+
+        assertThat(missing.onPoll(published, empty, Extent.INCOMPLETE, end - 1)).isEqualTo(published);
+        assertThat(missing.onPoll(published, empty, Extent.INCOMPLETE, end)).isEmpty();
     }
 }

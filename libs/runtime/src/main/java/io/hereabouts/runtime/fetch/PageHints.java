@@ -4,16 +4,15 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -32,17 +31,17 @@ final class PageHints {
     /** The target and the parameters of one link in a header field. Both may contain commas. */
     private static final Pattern LINK = Pattern.compile("<([^<>]*+)>((?:[^\",<]++|\"[^\"]*+\"){0,100}+)");
 
+    private static final Pattern NEXT = Pattern.compile("(?i)(^| )next( |$)");
     private static final Pattern PARAMETER = Pattern.compile(";\\s*+([\\w*]++)\\s*+=\\s*+(\"[^\"]*+\"|[^;\\s]*+)");
 
-    private record Link(String target, String type) {}
-
-    private final List<Link> nextLinks = new ArrayList<>();
+    private @Nullable String nextLink;
+    private boolean isNextLinkInJson;
     private boolean exceedsTransferLimit;
     private boolean isBadRequest;
     private long total = -1;
     private long returned = -1;
     private long items = -1;
-    private @Nullable JsonNode firstFeature;
+    private @Nullable String firstFeature;
 
     private PageHints() {}
 
@@ -75,8 +74,9 @@ final class PageHints {
                 }
             }
             case "exceededTransferLimit" -> exceedsTransferLimit |= json.currentToken() == JsonToken.VALUE_TRUE;
-            case "properties" -> exceedsTransferLimit |= has(json, "exceededTransferLimit", "true");
-            case "error" -> isBadRequest = has(json, "code", "400");
+            case "properties" ->
+                exceedsTransferLimit |= members(json, "exceededTransferLimit").containsValue("true");
+            case "error" -> isBadRequest = members(json, "code").containsValue("400");
             case "numberMatched", "totalFeatures", "total_count" -> total = Math.max(total, json.getValueAsLong(-1));
             case "numberReturned" -> returned = json.getValueAsLong(-1);
             default -> countItems(name, json);
@@ -93,11 +93,10 @@ final class PageHints {
             if (json.currentToken() == JsonToken.FIELD_NAME) {
                 json.nextToken();
             }
-            JsonNode link = JSON.readTree(json);
-            addLink(
-                    link.path("rel").asText(key),
-                    link.isTextual() ? link.asText() : link.path("href").asText(""),
-                    link.path("type").asText(""));
+            Map<String, String> link = json.currentToken() == JsonToken.VALUE_STRING
+                    ? Map.of("href", json.getText())
+                    : members(json, "rel", "href", "type");
+            addLink(link.getOrDefault("rel", key), link.getOrDefault("href", ""), link.getOrDefault("type", ""));
         }
     }
 
@@ -117,22 +116,46 @@ final class PageHints {
                 .orElse("");
     }
 
+    /** A server can offer the next page in several formats. The first link to JSON wins, or else the first link. */
     private void addLink(String relations, String target, String type) {
-        if (List.of(relations.toLowerCase(Locale.ROOT).split(" ")).contains("next") && !target.isBlank()) {
-            nextLinks.add(new Link(target.strip(), type));
+        boolean isJson = type.isEmpty() || type.contains("json");
+        if (NEXT.matcher(relations).find()
+                && !target.isBlank()
+                && (nextLink == null || (isJson && !isNextLinkInJson))) {
+            nextLink = target.strip();
+            isNextLinkInJson = isJson;
         }
     }
 
-    /** Returns whether the current value is an object with this member, and skips the object. */
-    private static boolean has(JsonParser json, String name, String value) throws IOException {
-        boolean isFound = false;
+    /** Skips the current value. If it is an object, returns those of the named members that have a scalar value. */
+    private static Map<String, String> members(JsonParser json, String... names) throws IOException {
+        Map<String, String> members = new HashMap<>();
         boolean isObject = json.currentToken() == JsonToken.START_OBJECT;
         while (isObject && json.nextToken() == JsonToken.FIELD_NAME) {
             json.nextToken();
-            isFound |= json.currentName().equals(name) && json.getText().equals(value);
+            if (Arrays.asList(names).contains(json.currentName()) && json.getValueAsString() != null) {
+                members.put(json.currentName(), json.getValueAsString());
+            }
             json.skipChildren();
         }
-        return isFound;
+        json.skipChildren();
+        return members;
+    }
+
+    /** Skips a feature. Returns its id, or else a hash of its content. */
+    private static String identify(JsonParser json) throws IOException {
+        int depth = json.getParsingContext().getNestingDepth();
+        String id = null;
+        long hash = 0;
+        while (json.nextToken() != null && json.getParsingContext().getNestingDepth() >= depth) {
+            hash = 31 * hash + json.getText().hashCode();
+            if (json.currentToken().isScalarValue()
+                    && json.getParsingContext().getNestingDepth() == depth
+                    && json.currentName().equals("id")) {
+                id = json.getValueAsString();
+            }
+        }
+        return id != null ? id : "#" + hash;
     }
 
     private void countItems(String name, JsonParser json) throws IOException {
@@ -141,10 +164,10 @@ final class PageHints {
         }
         long objects = 0;
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            objects += json.currentToken() == JsonToken.START_OBJECT ? 1 : 0;
-            if (firstFeature == null && name.equals("features")) {
-                JsonNode feature = JSON.readTree(json);
-                firstFeature = feature.has("id") ? feature.get("id") : feature;
+            boolean isObject = json.currentToken() == JsonToken.START_OBJECT;
+            objects += isObject ? 1 : 0;
+            if (isObject && firstFeature == null && name.equals("features")) {
+                firstFeature = identify(json);
             } else {
                 json.skipChildren();
             }
@@ -152,11 +175,9 @@ final class PageHints {
         items = Math.max(items, objects);
     }
 
-    /** Returns the URL of the next page, which may be relative. A server can offer that page in several formats. */
+    /** Returns the URL of the next page, which may be relative. */
     Optional<String> nextLink() {
-        return nextLinks.stream()
-                .min(Comparator.comparing(link -> !link.type.isEmpty() && !link.type.contains("json")))
-                .map(Link::target);
+        return Optional.ofNullable(nextLink);
     }
 
     /** Returns whether the page says, as ArcGIS does, that further features exist. */

@@ -37,7 +37,7 @@ final class PageUrls {
             target = HttpResource.parse(
                     escaped.startsWith("?")
                             ? withoutQuery(page) + escaped
-                            : page.resolve(escaped).toString());
+                            : URI.create(withoutQuery(page)).resolve(escaped).toString());
         } catch (IllegalArgumentException quotesTheLink) {
             throw new FetchException("the link to the next page is no valid HTTP URL");
         }
@@ -89,6 +89,6 @@ final class PageUrls {
     }
 
     private static String withoutQuery(URI url) {
-        return HttpResource.origin(url) + url.getRawPath();
+        return HttpResource.origin(url) + (url.getRawPath().isEmpty() ? "/" : url.getRawPath());
     }
 }

@@ -201,8 +201,8 @@ class HttpResourceTest {
     void shouldContinueAfterATransferLimitAtTheNextOffset(String limit) throws Exception {
         Map<String, String> byQuery = Map.of(
                 "key=" + KEY, "{'features': [{'id': 1}, {'id': 2}], " + limit + "}",
-                "key=" + KEY + "&resultOffset=2", "{" + limit + ", 'features': [{'id': 3}]}",
-                "key=" + KEY + "&resultOffset=3", "{'features': [{'id': 4}]}");
+                "key=" + KEY + "&resultOffset=2", "{" + limit + ", 'features': [{'attributes': {'id': 1}}]}",
+                "key=" + KEY + "&resultOffset=3", "{'features': [{'attributes': {'id': 4}}]}");
 
         assertThat(fetch(withKey(serve(json(byQuery::get))))).isEqualTo(new Answer(3, Map.of(), false, null));
     }
@@ -215,6 +215,8 @@ class HttpResourceTest {
 
         for (HttpHandler server : List.of(
                 ignoring,
+                json(query -> limited.replace("'id': 1", "'id': 1, 'at': " + query.length())),
+                json(query -> limited.replace("'id'", "'name'")),
                 json(query -> query.contains("resultOffset") ? error : limited),
                 withLaterStatus(400, ignoring),
                 json(query -> "{'features': [], 'exceededTransferLimit': true}"))) {
