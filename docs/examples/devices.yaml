@@ -161,7 +161,7 @@ publish:
       battery: 'payload.batt >= 0 ? payload.batt : null'
       speed: 'has(payload.vel) && payload.vel >= 0 ? payload.vel : null'
       heading: 'has(payload.cog) && payload.cog >= 0 ? payload.cog : null'
-      altitude: 'has(payload.alt) ? payload.alt : null'
+      altitude: 'has(payload.alt) ? dyn(double(payload.alt)) : null'
   # The longer topic names have commands, and the positions of places.
   # Sample: owntracks/ann/pixel/waypoint
   - {topic: 'owntracks/+/+/+'}
@@ -201,13 +201,15 @@ publish:
       ? item.vehicle.vehicle.id : item.id}
     location: {lon: item.vehicle.position.longitude, lat: item.vehicle.position.latitude}
     time: >-
-      has(item.vehicle.timestamp) && item.vehicle.timestamp > 0 ? item.vehicle.timestamp : payload.header.timestamp
+      has(item.vehicle.timestamp) && item.vehicle.timestamp > 0 ? item.vehicle.timestamp
+      : has(payload.header.timestamp) && payload.header.timestamp > 0 ? payload.header.timestamp : arrival
     fields:
-      speed: 'has(item.vehicle.position.speed) ? item.vehicle.position.speed : null'
+      speed: 'has(item.vehicle.position.speed) && item.vehicle.position.speed >= 0 ? item.vehicle.position.speed : null'
       heading: 'has(item.vehicle.position.bearing) ? item.vehicle.position.bearing : null'
       route: 'has(item.vehicle.trip) && has(item.vehicle.trip.route_id) ? item.vehicle.trip.route_id : null'
 
   ## GBFS 2 and 3, stations
+  # The rules for GBFS also read version 1, and the many feeds that write Booleans as 0 and 1, or numbers as strings.
   # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
   # Sample: gbfs/town/station_status {"last_updated": 1709288100, "data": {"stations": [{"station_id": "7",
   #   "num_bikes_available": 4, "num_docks_available": 11, "is_renting": true, "last_reported": 1709280000}]}}
@@ -215,11 +217,11 @@ publish:
     each: /data/stations
     to: 'readings/station/{item.station_id}'
     entity: 'station/{item.station_id}'
-    time: 'has(payload.last_updated) ? payload.last_updated : arrival'
+    time: 'has(payload.last_updated) && !(payload.last_updated in [null, 0]) ? payload.last_updated : arrival'
     fields:
-      bikes: 'has(item.num_bikes_available) ? item.num_bikes_available : item.num_vehicles_available'
-      docks: item.num_docks_available
-      renting: item.is_renting
+      bikes: 'double(has(item.num_bikes_available) ? item.num_bikes_available : item.num_vehicles_available)'
+      docks: double(item.num_docks_available)
+      renting: bool(item.is_renting)
 
   ## GBFS 2 and 3, shared vehicles
   # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
@@ -230,8 +232,15 @@ publish:
     to: 'readings/bike/{item.bike_id}'
     entity: 'bike/{item.bike_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: 'has(item.last_reported) && item.last_reported != null ? item.last_reported : payload.last_updated'
-    fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
+    time: >-
+      has(item.last_reported) && !(item.last_reported in [null, 0]) ? item.last_reported
+      : has(payload.last_updated) && !(payload.last_updated in [null, 0]) ? payload.last_updated : arrival
+    fields:
+      range: >-
+        has(item.current_range_meters) && item.current_range_meters != null
+        ? dyn(double(item.current_range_meters)) : null
+      reserved: bool(item.is_reserved)
+      disabled: bool(item.is_disabled)
   # Check the number of entities: for privacy, a feed gives a vehicle a new id after each trip.
   # Sample: gbfs/town/vehicle_status {"last_updated": "2024-03-01T11:15:00+01:00", "data": {"vehicles": [{"vehicle_id":
   #   "b1", "lat": 49.4, "lon": 8.6, "is_reserved": false, "is_disabled": false, "current_range_meters": 4100}]}}
@@ -240,8 +249,15 @@ publish:
     to: 'readings/bike/{item.vehicle_id}'
     entity: 'bike/{item.vehicle_id}'
     location: {lon: item.lon, lat: item.lat}
-    time: 'has(item.last_reported) && item.last_reported != null ? item.last_reported : payload.last_updated'
-    fields: {range: item.current_range_meters, reserved: item.is_reserved, disabled: item.is_disabled}
+    time: >-
+      has(item.last_reported) && !(item.last_reported in [null, 0]) ? item.last_reported
+      : has(payload.last_updated) && !(payload.last_updated in [null, 0]) ? payload.last_updated : arrival
+    fields:
+      range: >-
+        has(item.current_range_meters) && item.current_range_meters != null
+        ? dyn(double(item.current_range_meters)) : null
+      reserved: bool(item.is_reserved)
+      disabled: bool(item.is_disabled)
 
   ## GeoJSON features
   # Check "to" and "entity": if you have several feeds, add the name of the feed, because their ids can be equal.
@@ -249,8 +265,14 @@ publish:
   #   "geometry": {"type": "Point", "coordinates": [8.6, 49.4]}, "properties": {"lanes": 1}}]}
   - topic: 'geojson/+'
     each: /features
-    to: 'readings/feature/{has(item.id) && item.id != null ? item.id : item.properties.id}'
-    entity: 'feature/{has(item.id) && item.id != null ? item.id : item.properties.id}'
+    to: >-
+      readings/feature/{has(item.id) && item.id != null ? item.id : has(item.properties.id) ? item.properties.id
+      : has(item.properties.ID) ? item.properties.ID : has(item.properties.guid) ? item.properties.guid
+      : has(item.properties.OBJECTID) ? item.properties.OBJECTID : item.properties.id}
+    entity: >-
+      feature/{has(item.id) && item.id != null ? item.id : has(item.properties.id) ? item.properties.id
+      : has(item.properties.ID) ? item.properties.ID : has(item.properties.guid) ? item.properties.guid
+      : has(item.properties.OBJECTID) ? item.properties.OBJECTID : item.properties.id}
     location: {geometry: item.geometry}
     fields: item.properties
 
@@ -357,6 +379,7 @@ publish:
   - {topic: 'zigbee2mqtt/{name...}', entity: 'zigbee/{name}', time: /last_seen}
 
   ## Tasmota
+  # A meter with several channels sends lists, which are only in the field 'sensors'.
   # Check "time-zone": it must be the zone that is set in the device.
   # Sample: tele/plug/SENSOR {"Time": "2024-03-01T11:15:00", "ENERGY": {"Total": 81.5, "Power": 41}}
   - topic: 'tele/{device}/SENSOR'
@@ -364,7 +387,7 @@ publish:
     entity: 'sensor/{device}'
     time: /Time
     time-zone: '+01:00'
-    fields: {power: /ENERGY/Power, energy: /ENERGY/Total, sensors: payload}
+    fields: {power: double(payload.ENERGY.Power), energy: double(payload.ENERGY.Total), sensors: payload}
   # Check that the rule for SENSOR comes first, as this rule matches it.
   # Sample: tele/plug/LWT Offline
   - {topic: 'tele/{device}/#', entity: 'sensor/{device}'}

@@ -202,6 +202,9 @@ final class Language {
             CelStringExtensions.Function.LOWER_ASCII,
             CelStringExtensions.Function.UPPER_ASCII);
 
+    private static final Set<Object> TRUE = Set.of(true, 1.0, "1", "t", "true", "True", "TRUE");
+    private static final Set<Object> FALSE = Set.of(false, 0.0, "0", "f", "false", "False", "FALSE");
+
     private final String input;
     private final Set<String> variables;
     private final Cel cel;
@@ -230,7 +233,9 @@ final class Language {
                 .addRuntimeLibraries(STRING_FUNCTIONS)
                 .setStandardMacros(CelStandardMacro.HAS)
                 .setStandardFunctions(CelStandardFunctions.newBuilder()
-                        .excludeFunctions(CelStandardFunctions.StandardFunction.CONTAINS)
+                        .excludeFunctions(
+                                CelStandardFunctions.StandardFunction.CONTAINS,
+                                CelStandardFunctions.StandardFunction.BOOL)
                         .build())
                 .addFunctionBindings(CelFunctionBinding.fromOverloads(
                         "contains",
@@ -247,6 +252,14 @@ final class Language {
                         "lookup",
                         List.of(List.class, String.class, Object.class),
                         arguments -> lookup((List<?>) arguments[0], (String) arguments[1], arguments[2])));
+        cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                        "bool",
+                        CelOverloadDecl.newGlobalOverload("double_to_bool", SimpleType.BOOL, SimpleType.DOUBLE)))
+                .addFunctionBindings(CelFunctionBinding.fromOverloads(
+                        "bool",
+                        CelFunctionBinding.from("bool_to_bool", Boolean.class, Language::toBoolean),
+                        CelFunctionBinding.from("string_to_bool", String.class, Language::toBoolean),
+                        CelFunctionBinding.from("double_to_bool", Double.class, Language::toBoolean)));
         // If only the overload for maps matches, the checker infers from payload['speed'] > 50 that the value is an
         // integer, and the comparison fails for a JSON number. With this second match, the type of the value is dyn.
         cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
@@ -272,6 +285,14 @@ final class Language {
                                 Double.class,
                                 (a, b) -> function.apply(a.doubleValue(), b)))));
         return cel;
+    }
+
+    /** CEL's {@code bool}, which here also accepts a number, because many devices write a Boolean as 0 or 1. */
+    private static boolean toBoolean(Object value) throws CelEvaluationException {
+        if (!TRUE.contains(value) && !FALSE.contains(value)) {
+            throw new CelEvaluationException("bool() expects true, false, 1 or 0, which may be in a string");
+        }
+        return TRUE.contains(value);
     }
 
     /**

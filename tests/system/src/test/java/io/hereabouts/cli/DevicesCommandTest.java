@@ -44,9 +44,8 @@ class DevicesCommandTest {
                         "topic     readings/bike/b (item 19)",
                         "entity    bike/b",
                         "location  POINT (1 2)",
-                        "payload   {\"reserved\":true}",
-                        "missing   time: has(item.last_reported) &&",
-                        "missing   field range: item.current_range_meters has no value")
+                        "payload   {\"range\":null,\"reserved\":true}",
+                        "missing   field disabled: bool(item.is_disabled) failed")
                 .doesNotContain("(item 20)");
     }
 

@@ -155,8 +155,8 @@ class KnownFormatsIT {
         String topic = "gbfs/town/free_bike_status";
         String feed =
                 """
-                {"last_updated": %d, "data": {"bikes": [{"bike_id": "b1", "lon": 8.6, "lat": 49.4, "is_reserved": false,
-                 "is_disabled": false}, {"lon": 8.7, "lat": 49.5}, {"bike_id": "b3", "lon": 8.8, "lat": 49.6,
+                {"last_updated": %d, "data": {"bikes": [{"bike_id": "b1", "lon": 8.6, "lat": 49.4, "is_reserved": false},
+                 {"lon": 8.7, "lat": 49.5}, {"bike_id": "b3", "lon": 8.8, "lat": 49.6,
                  "is_reserved": true, "is_disabled": false, "current_range_meters": 4100}]}}"""
                         .formatted(Instant.now().getEpochSecond());
         publish("feed", topic, feed.getBytes(UTF_8));
@@ -169,7 +169,7 @@ class KnownFormatsIT {
                     "bike/b1",
                     "49.6° N, 8.8° E",
                     "Left out: item 1, to:",
-                    "Without field range");
+                    "Without field disabled");
 
             browser.press("#unrecognized", "Edit");
             browser.press("dialog.sheet", "More options");

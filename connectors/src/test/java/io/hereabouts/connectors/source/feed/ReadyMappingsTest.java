@@ -14,6 +14,7 @@ import io.hereabouts.testkit.data.PublishedData;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadyMappingsTest {
+
+    private static final long POLLED_AT = Instant.parse("2024-03-01T10:30:00Z").toEpochMilli();
 
     private final List<String> out = new ArrayList<>();
 
@@ -44,6 +47,80 @@ class ReadyMappingsTest {
 
         assertThat(out.get(0)).startsWith("The ready rule 'GBFS 2 and 3");
         assertThat(out.get(out.size() - 1)).contains(" entity=" + sample);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true    | false   | 4
+                    1       | 0       | 4.0
+                    "1"     | "0"     | "4"
+                    "true"  | "False" | "4.0"
+                    """)
+    void shouldGiveEachFieldOfGbfsOneType(String yes, String no, String four) throws Exception {
+        String station =
+                """
+                {"data": {"stations": [{"station_id": 7, "is_renting": %s, "num_bikes_available": %3$s,
+                  "num_docks_available": %3$s}]}}""";
+        String bike =
+                """
+                {"data": {"bikes": [{"bike_id": 7, "is_reserved": %s, "is_disabled": %s, "current_range_meters": %s}]}}""";
+
+        assertThat(lastSample(station.formatted(yes, no, four))).endsWith("{\"bikes\":4,\"docks\":4,\"renting\":true}");
+        for (String vehicle : List.of(bike, bike.replace("bike", "vehicle"))) {
+            assertThat(lastSample(vehicle.formatted(yes, no, four)))
+                    .endsWith("{\"range\":4,\"reserved\":true,\"disabled\":false}");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2", "null", "\"maybe\"", "[]"})
+    void shouldNotGuessABoolean(String unclear) throws Exception {
+        String answer =
+                "{\"data\": {\"stations\": [{\"station_id\": 7, \"num_bikes_available\": 4, \"is_renting\": %s}]}}";
+
+        assertThat(lastSample(answer.formatted(unclear))).endsWith("{\"bikes\":4}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1709287200000, 1709288100, 10:00",
+        "'\"1709287200\"', 1709288100, 10:00",
+        "0, 1709288100, 10:15",
+        "null, 0, 10:30"
+    })
+    void shouldDateAVehicleByTheFirstTimeThatIsKnown(String own, String ofFeed, String expected) throws Exception {
+        String answer =
+                """
+                {"last_updated": %s, "data": {"bikes": [{"bike_id": 7, "lon": 8, "lat": 49, "last_reported": %s}]}}""";
+
+        assertThat(lastSample(answer.formatted(ofFeed, own))).contains("time=2024-03-01T" + expected);
+    }
+
+    @Test
+    void shouldReadGtfsRealtimeWithoutTimesAndWithAnUnknownSpeed() throws Exception {
+        FeedMessage.Builder feed = FeedMessage.newBuilder();
+        feed.getHeaderBuilder().setGtfsRealtimeVersion("1.0").setTimestamp(0);
+        feed.addEntityBuilder()
+                .setId("7")
+                .getVehicleBuilder()
+                .getPositionBuilder()
+                .setLongitude(8)
+                .setLatitude(49)
+                .setSpeed(-1);
+
+        ReadyMappings.fitting(feed.build().toByteArray(), POLLED_AT, out::add);
+
+        assertThat(out.get(out.size() - 1)).contains("time=2024-03-01T10:30:00Z {\"speed\":null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id", "ID", "guid", "OBJECTID"})
+    void shouldFindTheIdOfAFeatureInItsProperties(String name) throws Exception {
+        assertThat(lastSample("{\"features\": [{\"properties\": {\"" + name + "\": 17278902806}}]}"))
+                .contains(" entity=feature/17278902806 ");
     }
 
     @Test
@@ -133,6 +210,11 @@ class ReadyMappingsTest {
                     .as("the roadworks with an empty geometry")
                     .hasSize(1);
         }
+    }
+
+    private String lastSample(String answer) throws ConnectorException {
+        ReadyMappings.fitting(answer.getBytes(UTF_8), POLLED_AT, out::add);
+        return out.get(out.size() - 1);
     }
 
     private void fit(String answer) throws ConnectorException {

@@ -101,6 +101,8 @@ class ReadyRuleTest {
                     nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':null,'heading':null}
                     nmea/a | $GPGSV,3,1,11                                   |
                     owntracks/a/b | {'_type':'lwt','tst':1}                  |
+                    tele/a/SENSOR | {'ENERGY':{'Total':8,'Power':[1,2]}}     | null null {'energy':8,'sensors':{'ENERGY':{'Total':8,'Power':[1,2]}}}
+                    owntracks/a/b | {'_type':'location','alt':'110'}         | null null {'speed':null,'heading':null,'altitude':110}
                     senml/a | [{'t':-5,'n':'x','v':1}]                       | null 2024-03-01T10:14:55Z {'senml':{'name':'','time':-5},'x':1}
                     vessels-v2/1/location | {'sog':102.3,'cog':360,'lon':181,'lat':91} | null null {'knots':null,'heading':null}
                     traccar | {'device':{'uniqueId':1},'position':{'valid':false,'latitude':1,'longitude':2}} | null null {}
