@@ -66,4 +66,5 @@ export type FoundEntity = Answer<'get', 'entities'>['entities'][number];
 export type NearbyEntity = Answer<'get', 'world/at'>['entities'][number];
 export type Publication = Omit<RequestBody<'explain'>, 'client'>;
 export type ResolvedStage = Answer<'post', 'resolve'>['stages'][number];
+export type RetainedMessage = Answer<'get', 'retained'>['messages'][number];
 export type TrackerEvent = RecentEvents['events'][number];

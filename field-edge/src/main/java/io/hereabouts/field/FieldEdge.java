@@ -209,7 +209,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         });
         lifecycle.health().watch(space);
         FieldMetrics.gauges(edgeMetrics, () -> lastStatus);
-        this.routes = broker.routes(Optional.empty());
+        this.routes = broker.routes(retained.catalog(), /* fieldEdges= */ Optional.empty());
         this.server = broker.start(eventLoops, /* fieldEdges= */ Optional.empty(), /* entities= */ Optional.empty());
     }
 

@@ -9,6 +9,7 @@ import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.retained.LiveVersions;
+import io.hereabouts.bridge.retained.RetainedCatalog;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
 import io.hereabouts.bridge.retained.RetainedMoves;
@@ -158,6 +159,10 @@ final class RetainedMessages implements RetainedSource {
         if (retained.equals(byKey.get(retained.key()))) {
             remove(retained.key());
         }
+    }
+
+    RetainedCatalog catalog() {
+        return new RetainedCatalog(byKey, byPlace);
     }
 
     /** Returns a sorted view of the keys. Thread-safe. */

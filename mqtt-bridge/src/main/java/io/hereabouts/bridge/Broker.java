@@ -19,6 +19,7 @@ import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.relay.FieldEdges;
+import io.hereabouts.bridge.retained.RetainedCatalog;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -163,7 +164,7 @@ public final class Broker {
     }
 
     /** Creates the HTTP routes for operators. */
-    public EdgeRoutes routes(Optional<FieldEdges> fieldEdges) {
+    public EdgeRoutes routes(RetainedCatalog retained, Optional<FieldEdges> fieldEdges) {
         return new EdgeRoutes(
                 lifecycle.health(),
                 config,
@@ -173,7 +174,7 @@ public final class Broker {
                 clients,
                 devices.unrecognized(),
                 devices.problems(),
-                new RetainedRoutes(publishing, loop.clock()),
+                new RetainedRoutes(retained, publishing, loop.clock()),
                 fieldEdges);
     }
 

@@ -205,7 +205,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
         lifecycle.followAfterStart(consumer.follower());
         retained.start(dispatcher::position);
         this.clients = broker.clients();
-        this.routes = broker.routes(fieldEdges);
+        this.routes = broker.routes(retained.catalog(), fieldEdges);
         EntityLocations locations = lifecycle.own(new EntityLocations(config));
         lifecycle.health().watch(locations);
         this.server = broker.start(eventLoops, fieldEdges, Optional.of(locations));

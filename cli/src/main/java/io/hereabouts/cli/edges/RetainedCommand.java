@@ -37,7 +37,10 @@ public final class RetainedCommand {
             String next = Paging.Cursor.START.toString();
             while (next != null) {
                 RetainedInfo.Listing page = edges.retained(
-                        filter, /* entity= */ "", new Paging(Paging.Cursor.parse(next), Paging.MAX_LIMIT));
+                        filter,
+                        /* entity= */ "",
+                        /* bbox= */ "",
+                        new Paging(Paging.Cursor.parse(next), Paging.MAX_LIMIT));
                 all.addAll(page.messages());
                 next = page.next();
             }

@@ -1,5 +1,5 @@
 /**
- * Geometry for showing entities on a map: bounding boxes, marker positions and clusters. The endpoints of both the
+ * Geometry for showing entities on a map: marker positions and clusters. The endpoints of both the
  * world model and the latest state use these independent types.
  */
 @NullMarked

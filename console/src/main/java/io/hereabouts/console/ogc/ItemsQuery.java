@@ -1,8 +1,8 @@
 package io.hereabouts.console.ogc;
 
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.ogc.FeatureCollection.Item;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.HttpStatusException;
 import java.math.BigInteger;
 import java.util.List;

@@ -95,7 +95,12 @@ public final class OperationsApi implements AutoCloseable {
         });
         routes.add(GET, "/api/retained", ADMINISTER, request -> {
             String filter = request.query("filter");
-            return edges(request).retained(filter.isEmpty() ? "#" : filter, request.query("entity"), request.paging());
+            return edges(request)
+                    .retained(
+                            filter.isEmpty() ? "#" : filter,
+                            request.query("entity"),
+                            request.query("bbox"),
+                            request.paging());
         });
         routes.add(
                 DELETE,

@@ -2,10 +2,10 @@ package io.hereabouts.console.state;
 
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.world.EntitiesApi;
 import io.hereabouts.console.world.EntitySearch;
 import io.hereabouts.model.entity.EntityPattern;
+import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.security.Permission;
 import io.javalin.http.HandlerType;

@@ -1,7 +1,6 @@
 package io.hereabouts.console.state;
 
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.console.state.StatePage.Cursor;
 import io.hereabouts.history.SnapshotSelection;
 import io.hereabouts.model.entity.Category;
@@ -15,6 +14,7 @@ import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.Request;
-import io.hereabouts.console.map.BoundingBox;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -15,6 +14,7 @@ import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateAlarm;

@@ -168,9 +168,14 @@ public final class Edges {
      * Lists the retained messages that match a topic filter. Every edge has all of them, so one edge is asked.
      *
      * @param entity selects the messages about one entity; empty for all messages
+     * @param bbox selects the standing messages for a map of {@code west,south,east,north}; empty for all messages
      */
-    public RetainedInfo.Listing retained(String filter, String entity, Paging paging) {
-        return askAny("GET", "/retained", paged(selection(filter, entity), paging.after(), paging.limit()))
+    public RetainedInfo.Listing retained(String filter, String entity, String bbox, Paging paging) {
+        Map<String, String> query = selection(filter, entity);
+        if (!bbox.isEmpty()) {
+            query.put("bbox", bbox);
+        }
+        return askAny("GET", "/retained", paged(query, paging.after(), paging.limit()))
                 .as(new TypeReference<>() {});
     }
 

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param entity null for a message without an entity
  * @param publisher the client id
  * @param at when an edge received the message, in ISO 8601
- * @param expires when the message expires, in ISO 8601; null if it does not, or if it was written directly to Kafka
+ * @param expires when the message expires, in ISO 8601; null if it does not
  * @param bytes the size of the whole payload
- * @param preview the first {@value #PREVIEW_BYTES} bytes of the payload, decoded as UTF-8
+ * @param preview the first {@value #PREVIEW_BYTES} bytes of the payload, or {@value #MAP_PREVIEW_BYTES} for a map,
+ *     decoded as UTF-8
+ * @param geofence {@code CIRCLE (lon lat, meters)}, or simplified polygons in WKT; null unless the list is for a map
  */
 public record RetainedInfo(
         String topic,
@@ -20,9 +22,11 @@ public record RetainedInfo(
         String at,
         @Nullable String expires,
         int bytes,
-        String preview) {
+        String preview,
+        @Nullable String geofence) {
 
     public static final int PREVIEW_BYTES = 100;
+    public static final int MAP_PREVIEW_BYTES = 1_000;
 
     /**
      * One page of retained messages, sorted by topic name and entity.

@@ -120,7 +120,10 @@ public final class EdgeRoutes {
                 "GET", "/subscriptions", List.of("edge", "client", "limit", "after"), route(this::subscriptions));
         endpoint.serve("GET", "/devices/unrecognized", List.of("edge"), route((caller, query) -> unrecognized(caller)));
         endpoint.serve(
-                "GET", "/retained", List.of("edge", "filter", "entity", "limit", "after"), route(retained::list));
+                "GET",
+                "/retained",
+                List.of("edge", "filter", "entity", "bbox", "limit", "after"),
+                route(retained::list));
         endpoint.serve("DELETE", "/retained", List.of("edge", "filter", "entity", "after"), route(retained::clear));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(

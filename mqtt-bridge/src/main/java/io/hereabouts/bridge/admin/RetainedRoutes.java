@@ -1,15 +1,22 @@
 package io.hereabouts.bridge.admin;
 
-import io.hereabouts.bridge.delivery.Expiry;
 import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.publish.RefusedException;
+import io.hereabouts.bridge.retained.RetainedCatalog;
+import io.hereabouts.bridge.retained.RetainedMessage;
 import io.hereabouts.bridge.runtime.Futures;
 import io.hereabouts.edgeapi.RetainedInfo;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.security.Audit;
@@ -18,13 +25,17 @@ import io.hereabouts.security.Permission;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Polygon;
+import org.locationtech.jts.geom.util.PolygonExtracter;
+import org.locationtech.jts.simplify.DouglasPeuckerSimplifier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,20 +45,28 @@ public final class RetainedRoutes {
     private static final Logger AUDIT = LoggerFactory.getLogger(Audit.LOGGER);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** The number of pixels across a map for which a geofence keeps its detail. */
+    private static final int MAP_PIXELS = 4_000;
+
+    private final RetainedCatalog retained;
     private final Publishing publishing;
     private final InstantSource clock;
 
-    public RetainedRoutes(Publishing publishing, InstantSource clock) {
+    public RetainedRoutes(RetainedCatalog retained, Publishing publishing, InstantSource clock) {
+        this.retained = retained;
         this.publishing = publishing;
         this.clock = clock;
     }
 
+    /** Lists one page of messages. With {@code bbox}, these are the standing messages that a map of that box draws. */
     RetainedInfo.Listing list(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
-        var page = page(filter(query), entity(query), Paging.parse(query), key -> describe(key).stream()
-                .toList());
-        return new RetainedInfo.Listing(
-                page.items().stream().flatMap(List::stream).toList(), page.next());
+        BoundingBox box = box(query);
+        Paging paging = Paging.parse(query);
+        var messages =
+                box == null ? retained.from(first(paging)) : retained.standingIn(box, first(paging), clock.millis());
+        var page = page(messages, filter(query), entity(query), paging, message -> describe(message, box));
+        return new RetainedInfo.Listing(page.items(), page.next());
     }
 
     /** Clears one page of messages. */
@@ -60,8 +79,9 @@ public final class RetainedRoutes {
             throw new HttpStatusException(503, String.valueOf(e.getMessage()));
         }
         // The index of a cursor counts earlier messages, which the previous request has cleared.
-        var after = new Paging.Cursor(Paging.parse(query).after().key(), 0);
-        Paging.Page<RetainedKey> page = page(filter, entity(query), new Paging(after, Paging.MAX_LIMIT), key -> key);
+        var paging = new Paging(new Paging.Cursor(Paging.parse(query).after().key(), 0), Paging.MAX_LIMIT);
+        Paging.Page<RetainedKey> page =
+                page(retained.from(first(paging)), filter, entity(query), paging, RetainedMessage::key);
         AUDIT.warn(
                 "clearing retained messages={} filter={} entity={} by user={}",
                 page.items().size(),
@@ -72,47 +92,65 @@ public final class RetainedRoutes {
         return new RetainedInfo.Cleared(page.items().size(), page.next());
     }
 
-    private <T> Paging.Page<T> page(
-            TopicFilter filter, String entity, Paging paging, Function<RetainedKey, T> describe) {
-        String firstTopic = paging.after().key().split("\0", -1)[0];
-        var keys = publishing.retained().retainedKeys().tailSet(RetainedKey.before(firstTopic)).stream()
-                .filter(key -> filter.matches(key.topic())
-                        && (entity.isEmpty() || key.entity().equals(entity)));
-        return paging.page(keys, key -> key.topic() + "\0" + key.entity(), describe, JsonMappers.PLAIN);
+    private static RetainedKey first(Paging paging) {
+        return RetainedKey.before(paging.after().key().split("\0", -1)[0]);
     }
 
-    /** Returns empty if the message has just been cleared. */
-    private Optional<RetainedInfo> describe(RetainedKey key) {
-        return publishing
-                .retained()
-                .retainedMessage(key)
-                .map(message -> new RetainedInfo(
-                        key.topic(),
-                        key.entityId().map(EntityId::value).orElse(null),
-                        message.getPublisher(),
-                        Instant.ofEpochMilli(message.getEventTime()).toString(),
-                        expires(message),
-                        message.getPayload().remaining(),
-                        preview(message)));
+    private static <M extends RetainedMessage, T> Paging.Page<T> page(
+            Stream<M> sorted, TopicFilter filter, String entity, Paging paging, Function<M, T> describe) {
+        return paging.page(
+                sorted.filter(message -> filter.matches(message.key().topic())
+                        && (entity.isEmpty() || message.key().entity().equals(entity))),
+                message -> message.key().topic() + "\0" + message.key().entity(),
+                describe,
+                JsonMappers.PLAIN);
     }
 
-    /** The interval of a message that no edge has received counts from the Kafka timestamp, which is not known here. */
-    private static @Nullable String expires(Publication message) {
-        return message.getMessageExpiryInterval() == null || message.getEdge().isEmpty()
-                ? null
-                : Instant.ofEpochMilli(Expiry.of(message, message.getEventTime()))
-                        .toString();
+    private static RetainedInfo describe(RetainedMessage message, @Nullable BoundingBox box) {
+        Publication publication = message.publication();
+        ByteBuffer payload = publication.getPayload();
+        int shown = Math.min(
+                payload.remaining(), box == null ? RetainedInfo.PREVIEW_BYTES : RetainedInfo.MAP_PREVIEW_BYTES);
+        return new RetainedInfo(
+                message.key().topic(),
+                message.key().entityId().map(EntityId::value).orElse(null),
+                publication.getPublisher(),
+                Timestamps.format(publication.getEventTime()),
+                message.expiresAt() == Long.MAX_VALUE ? null : Timestamps.format(message.expiresAt()),
+                payload.remaining(),
+                StandardCharsets.UTF_8
+                        .decode(payload.slice(payload.position(), shown))
+                        .toString(),
+                box == null ? null : outline(message.geofence().orElseThrow(), box.width() / MAP_PIXELS));
+    }
+
+    /** Returns a geofence as text, without the details that are smaller than a tolerance in degrees. */
+    static String outline(Area geofence, double tolerance) {
+        if (!(geofence instanceof Polygons polygons)) {
+            return GeofenceCodec.write(geofence);
+        }
+        // A map can draw an invalid polygon, and a repair would take far longer than the simplification.
+        var simplifier = new DouglasPeuckerSimplifier(polygons.geometry());
+        simplifier.setDistanceTolerance(tolerance);
+        simplifier.setEnsureValid(false);
+        List<Polygon> parts = new ArrayList<>();
+        PolygonExtracter.getPolygons(simplifier.getResultGeometry(), parts);
+        parts.removeIf(Polygon::isEmpty);
+        Geometry whole = polygons.geometry();
+        return GeometryCodec.writeWkt(
+                parts.isEmpty() ? whole.getEnvelope() : whole.getFactory().buildGeometry(parts));
     }
 
     private static String entity(Map<String, String> query) {
         return query.getOrDefault("entity", "");
     }
 
-    private static String preview(Publication message) {
-        ByteBuffer payload = message.getPayload();
-        return StandardCharsets.UTF_8
-                .decode(payload.slice(payload.position(), Math.min(payload.remaining(), RetainedInfo.PREVIEW_BYTES)))
-                .toString();
+    private static @Nullable BoundingBox box(Map<String, String> query) {
+        try {
+            return query.containsKey("bbox") ? BoundingBox.parse(query.get("bbox")) : null;
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, "bbox: " + e.getMessage());
+        }
     }
 
     private static TopicFilter filter(Map<String, String> query) {

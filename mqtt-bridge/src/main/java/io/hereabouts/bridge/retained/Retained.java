@@ -22,6 +22,8 @@ final class Retained extends RetainedMessage {
     /** The estimated memory of the Java objects that hold one retained message, without its key and its value. */
     private static final int OVERHEAD_BYTES = 480;
 
+    private static final String NO_LONGER_VALID = "Cannot decode a retained message that was valid earlier";
+
     private final RetainedVersion version;
     private final byte[] framed;
     private final RecordRef ref;
@@ -101,11 +103,6 @@ final class Retained extends RetainedMessage {
         return version;
     }
 
-    /** Returns when the message expires, in milliseconds since 1970; {@link Long#MAX_VALUE} for never. */
-    public long expiresAt() {
-        return ref.expiresAt();
-    }
-
     /** Returns the value of the Kafka record. The caller must not change the array. */
     public byte[] framed() {
         return framed;
@@ -114,9 +111,19 @@ final class Retained extends RetainedMessage {
     @Override
     public Message message() {
         try {
-            return Message.of(key().entity(), Framing.decode(framed, Publication.class), 0);
+            return Message.of(key().entity(), publication(), 0);
         } catch (UndecodableException e) {
-            throw new IllegalStateException("Cannot decode a retained message that was valid earlier", e);
+            throw new IllegalStateException(NO_LONGER_VALID, e);
+        }
+    }
+
+    /** Decodes the publication without parsing its geofence, which takes milliseconds for a large polygon. */
+    @Override
+    public Publication publication() {
+        try {
+            return Framing.decode(framed, Publication.class);
+        } catch (UndecodableException e) {
+            throw new IllegalStateException(NO_LONGER_VALID, e);
         }
     }
 

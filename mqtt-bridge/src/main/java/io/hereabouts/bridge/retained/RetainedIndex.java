@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * An index that finds the retained messages whose topic names match a topic filter. The entries are sorted by topic
  * name. A search skips each range of names that cannot match, so it visits as many names as a search in a tree of topic
  * levels would. Unlike such a tree, the index needs no memory for each level. One thread may change and search the
- * index, while other threads use {@link #keys}, {@link #get} and {@link #stream}.
+ * index, while other threads use {@link #keys}, {@link #get}, {@link #from} and {@link #stream}.
  */
 public final class RetainedIndex<V> {
 
@@ -49,6 +49,11 @@ public final class RetainedIndex<V> {
 
     public Stream<V> stream() {
         return sorted.values().stream();
+    }
+
+    /** Returns the values from a key on, in the order of their keys. */
+    Stream<V> from(RetainedKey first) {
+        return sorted.tailMap(first).values().stream();
     }
 
     public int size() {

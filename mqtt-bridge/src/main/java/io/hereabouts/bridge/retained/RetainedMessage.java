@@ -6,12 +6,14 @@ import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A retained message in the memory of an ordinary edge or a field edge. Thread-safe. */
@@ -60,6 +62,21 @@ public abstract class RetainedMessage {
 
     /** Returns the message, which may have to be decoded first. */
     protected abstract Message message();
+
+    /** Returns the publication, which may have to be decoded first. */
+    public Publication publication() {
+        return message().publication();
+    }
+
+    /** Returns when the message expires, in milliseconds since 1970; {@link Long#MAX_VALUE} for never. */
+    public final long expiresAt() {
+        return ref().expiresAt();
+    }
+
+    /** Returns the area in which subscribers must be, which may have to be parsed again. */
+    public final Optional<Area> geofence() {
+        return Optional.ofNullable(geofence(WorkBudget.UNLIMITED));
+    }
 
     public final RetainedKey key() {
         return key;

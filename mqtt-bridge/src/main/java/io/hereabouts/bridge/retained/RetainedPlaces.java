@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class RetainedPlaces {
     private final Map<RetainedKey, Entry> byKey = new ConcurrentHashMap<>();
     private final LocationIndex<RetainedMessage> byLocation = new LocationIndex<>();
     private final FenceIndex<RetainedMessage> byGeofence = new FenceIndex<>();
+    private final RetainedIndex<RetainedMessage> withGeofence = new RetainedIndex<>();
 
     /** Replaces the message with the same key. A message without a location and a geofence only removes that. */
     public void put(RetainedMessage message) {
@@ -54,9 +56,19 @@ public final class RetainedPlaces {
             if (next != null && location != null) {
                 byLocation.put(next, location);
             }
+            if (next != null && geofence != null) {
+                withGeofence.put(key, next);
+            } else if (before != null && before.geofence() != null) {
+                withGeofence.remove(key);
+            }
         } finally {
             lock.writeLock().unlock();
         }
+    }
+
+    /** Returns the messages that have a geofence, from a key on, in the order of their keys. */
+    Stream<RetainedMessage> withGeofence(RetainedKey first) {
+        return withGeofence.from(first);
     }
 
     boolean isEmpty() {

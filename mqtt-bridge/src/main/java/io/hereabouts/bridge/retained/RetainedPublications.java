@@ -45,6 +45,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     private final RetainedDeliveries deliveries;
     private final LiveVersions versions;
     private final RetainedMoves moves;
+    private final RetainedCatalog catalog;
 
     /**
      * Loads the retained messages. Blocks until the Kafka topic {@code retained} has been read to its end.
@@ -66,6 +67,7 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
             Outboxes outboxes,
             FanOut fanOut) {
         RetainedTable table = new RetainedTable(config.retainedBytes());
+        this.catalog = table.catalog();
         this.config = config;
         this.admin = admin;
         this.generations = generations;
@@ -115,6 +117,10 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
     @Override
     public void restored(String client) {
         senders.restore(client);
+    }
+
+    public RetainedCatalog catalog() {
+        return catalog;
     }
 
     public LiveVersions versions() {

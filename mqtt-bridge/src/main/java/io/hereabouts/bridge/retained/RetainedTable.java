@@ -138,6 +138,10 @@ final class RetainedTable {
         return byPlace;
     }
 
+    RetainedCatalog catalog() {
+        return new RetainedCatalog(byTopic, byPlace);
+    }
+
     /** Returns a sorted view of the keys. Thread-safe. */
     NavigableSet<RetainedKey> keys() {
         return byTopic.keys();

@@ -61,7 +61,7 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
 
     @Override
     public Optional<Publication> retainedMessage(RetainedKey key) {
-        return Optional.ofNullable(table.get(key)).map(found -> found.message().publication());
+        return Optional.ofNullable(table.get(key)).map(Retained::publication);
     }
 
     @Override

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.bridge.retained.RetainedTable.Change;
+import io.hereabouts.runtime.http.BoundingBox;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetainedTableTest {
@@ -59,6 +62,38 @@ class RetainedTableTest {
 
         table.clear(KEY, version(7));
         assertThat(table.memory().available("alice")).isEqualTo(table.memory().available("bob"));
+    }
+
+    @Test
+    void shouldListTheStandingMessagesOfABoxUntilTheyEnd() throws Exception {
+        long end = RetainedRecord.APPENDED_AT + 60_000;
+        table.put(fromSource("a", "CIRCLE (179.9 0, 500)", 1));
+        table.put(fromSource("b", "ENVELOPE (-179, -178, 1, 0)", 2));
+        table.put(fromSource("elsewhere", "CIRCLE (8 49, 500)", 3));
+        table.put(kept("without", "e", 4));
+
+        assertThat(standing(end - 1)).containsExactly("a", "b");
+        assertThat(standing(end)).isEmpty();
+
+        table.put(kept("a", "e", 5));
+        assertThat(standing(0)).containsExactly("b");
+        table.clear(new RetainedKey("b", "e"), version(6));
+        assertThat(standing(0)).isEmpty();
+    }
+
+    private Stream<String> standing(long now) {
+        return table.catalog()
+                .standingIn(new BoundingBox(170, -5, -170, 5), RetainedKey.before(""), now)
+                .map(message -> message.key().topic());
+    }
+
+    private static Retained fromSource(String topic, String geofence, long offset) throws UndecodableException {
+        var publication = Publication.newBuilder(RetainedRecord.publication(topic, "x", 60L))
+                .setEdge("")
+                .setGeofence(geofence)
+                .build();
+        return Retained.of(
+                new RetainedKey(topic, "e"), version(offset), RetainedRecord.record(Framing.encode(publication)));
     }
 
     @Test

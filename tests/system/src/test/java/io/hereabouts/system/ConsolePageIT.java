@@ -64,6 +64,7 @@ class ConsolePageIT {
     private static final String STAGE_1 = "#db2777";
     private static final String LIVE = "#0f766e";
     private static final String ALARM = "#c62828";
+    private static final String STANDING = "#ecded0";
     private static final String LOWEST = "#5b3fc4";
     private static final String HIGHEST = "#f2c822";
     private static final String FORM = "dialog.sheet";
@@ -808,6 +809,71 @@ class ConsolePageIT {
                     .contains("market", "elsewhere")
                     .doesNotContain("\"ice\"");
         });
+    }
+
+    @Test
+    void shouldDrawTheStandingMessagesThatHaveAGeofence() throws Exception {
+        String square = "((%1$s 0.012, %2$s 0.012, %2$s 0.016, %1$s 0.016, %1$s 0.012))";
+        String islands =
+                "MULTIPOLYGON (" + square.formatted(-0.03, -0.026) + ", " + square.formatted(-0.024, -0.02) + ")";
+        stand("fire", "{\"title\": \"Fire\"}", islands);
+        stand("ice", MARKUP, "AROUND (300)");
+        stand("market", "market", "ENTITY (zone/1)");
+        stand("far", "far", "CIRCLE (10 10, 300)");
+        openAs("admin", "Now");
+
+        browser.sees(-0.029, 0.013, STANDING);
+        browser.sees(-0.021, 0.013, STANDING);
+        browser.sees(-0.025, 0.013, BACKGROUND);
+        browser.sees(-0.02, -0.016, STANDING);
+        assertThat(areaLabels())
+                .matches("Fire until .+\\|<img src=x onerror=alert\\(1\\)> until .+\\|market until [^|]+");
+        browser.click(-0.02, -0.016);
+        browser.sees(".standing-here", MARKUP, "ice, until");
+        browser.keys(Keys.ESCAPE);
+
+        stand("ice", "ice", "CIRCLE (-0.012 -0.015, 300)");
+        browser.sees(-0.012, -0.016, STANDING);
+        browser.sees(-0.02, -0.016, BACKGROUND);
+        browser.follow(url + "#map=14_0_0&at=2017-03-21T08:14");
+        browser.sees(-0.029, 0.013, BACKGROUND);
+        browser.follow(url + "#map=14_0_0");
+        browser.sees(-0.029, 0.013, STANDING);
+        api.expect(200, "DELETE", "retained?filter=" + stack.name("standing") + "/%2B", "");
+        browser.sees(-0.029, 0.013, BACKGROUND);
+    }
+
+    private void stand(String name, String payload, String geofence) {
+        mosquittoPub(
+                "-r",
+                "-t",
+                stack.name("standing") + "/" + name,
+                "-m",
+                payload,
+                "-D",
+                "publish",
+                "user-property",
+                "geofence",
+                geofence,
+                "-D",
+                "publish",
+                "user-property",
+                "location",
+                "POINT (-0.02 -0.015)",
+                "-D",
+                "publish",
+                "message-expiry-interval",
+                "3600");
+    }
+
+    /** Returns the labels of the standing messages on the map, by topic name, separated by '|'. */
+    private String areaLabels() {
+        return browser.evaluate(
+                """
+                import(new URL('map/map.js', document.querySelector('[type=module]').src)).then(({ map }) => map
+                    .getAllLayers().find((layer) => layer.getDeclutter?.() === 'standing').getSource().getFeatures()
+                    .sort((a, b) => a.get('message').topic.localeCompare(b.get('message').topic))
+                    .map((feature) => feature.get('label').replace('\\n', ' ')).join('|'))""");
     }
 
     private MqttTestClient subscriberAt(String id, String location) {

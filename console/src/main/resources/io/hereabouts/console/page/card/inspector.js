@@ -12,6 +12,7 @@ import { forgetButton } from './forget.js';
 import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
 import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, pastShown, timeShown, worldChanged } from '../common/signals.js';
+import { standingHere } from './standing.js';
 import { state, update, watch } from '../common/state.js';
 import { isOnCrowd, MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
 import { required } from '../common/values.js';
@@ -154,6 +155,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     const openOther = (other) => inspect({ id: other, zoom: true });
     card = id ? { id, entity, known, follow: followButton(), ...activity(id, entity, openOther) } : null;
     const name = entity?.name;
+    const area = entity?.geometry?.type.endsWith('Polygon') ? entity.id : undefined;
     const alerts = alertsOf(entity);
     const description = [alerts?.list, pairs(Object.entries(entity?.properties ?? {}))];
     const past = [
@@ -174,7 +176,8 @@ async function render(signal, { id, at, zoom, entities = [] }) {
         h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.buttons),
         card?.element,
         known ? [past, description] : [description, past],
-        entity?.geometry?.type.endsWith('Polygon') && sender(entity.id),
+        at && standingHere(at, area),
+        area && sender(area),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
         id && (known || !entity?.geometry) && forgetButton(id, close),
         others.length > 0 &&

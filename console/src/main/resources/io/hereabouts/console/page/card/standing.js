@@ -1,11 +1,32 @@
-// The list on the card of a place that shows the retained messages about it, and clears them.
+// The lists of retained messages on a card: those about a place, which can be cleared, and those at a position.
 
 import { get, latest, queryString, request, session } from '../common/api.js';
+import { standingAt } from '../map/areas.js';
 import { fill, h } from '../common/dom.js';
-import { clock, now } from '../common/time.js';
+import { until } from '../common/standing.js';
+import { now } from '../common/time.js';
+
+/** @import { RetainedMessage as Message } from '#api' */
 
 /** How often the list is asked for a message that has just been sent, which an edge lists a moment later. */
 const ATTEMPTS = 20;
+
+/** @param {Message} message */
+const described = (message) =>
+    h('div', h('div', message.preview), h('p.hint', [message.topic, until(message)].filter(Boolean).join(', ')));
+
+/**
+ * Returns the list of the messages that the map draws at a position, or false if there are none.
+ *
+ * @param {number[]} at
+ * @param {string | undefined} listed the place whose messages the card lists anyway
+ */
+export function standingHere(at, listed) {
+    const messages = standingAt(at).filter(({ entity }) => entity !== listed);
+    return (
+        messages.length > 0 && h('div.stack.standing-here', h('h3', 'Standing messages here'), messages.map(described))
+    );
+}
 
 /**
  * Returns the list, and a function that reloads it until it has a message that `isSent` accepts. The list stays empty
@@ -18,7 +39,6 @@ export function standingMessages(place) {
     /** @param {Error} error */
     const failed = (error) => fill(element, h('p.error', `Cannot list or clear standing messages: ${error.message}`));
 
-    /** @typedef {{topic: string, preview: string, expires: string | null}} Message */
     /** @param {Message[]} messages */
     function show(messages) {
         /** @param {Message} message */
@@ -31,15 +51,7 @@ export function standingMessages(place) {
             element,
             messages.length > 0 && h('h3', 'Standing messages'),
             messages.map((message) =>
-                h(
-                    'div.row',
-                    h(
-                        'div',
-                        h('div', message.preview),
-                        h('p.hint', message.topic, message.expires && `, until ${clock(message.expires)}`),
-                    ),
-                    h('button', { onclick: () => clear(message) }, 'Clear'),
-                ),
+                h('div.row', described(message), h('button', { onclick: () => clear(message) }, 'Clear')),
             ),
         );
     }

@@ -1,4 +1,4 @@
-package io.hereabouts.console.map;
+package io.hereabouts.runtime.http;
 
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Decimals;
