@@ -22,6 +22,9 @@ import org.locationtech.jts.geom.Envelope;
 public record MessageSelection(
         TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable TopicFilter topic) {
 
+    /** The name of the column that tells a visitor whether a message is the item of a feed. */
+    static final String IS_ITEM = "is_item";
+
     private static final int ENTITIES_PER_QUERY = 1_000;
 
     /**
@@ -56,7 +59,9 @@ public record MessageSelection(
 
     private Select candidates(MessageSegment segment, String columns) {
         Select query = new Select(
-                        "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns, segment.table())
+                        "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns + ", "
+                                + segment.isOfFeed() + " AS " + IS_ITEM,
+                        segment.table())
                 .during(range);
         if (area == null) {
             return query;

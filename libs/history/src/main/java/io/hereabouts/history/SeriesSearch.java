@@ -329,7 +329,8 @@ final class SeriesSearch {
             // The newest value of a field hides those of other topic names, as it does in the latest state.
             return point(row, Double.NaN, null);
         }
-        return TrackerTopics.isAggregate(topic) ? point(row, Double.NaN, topic) : null;
+        boolean isComplete = TrackerTopics.isAggregate(topic) || row.getBoolean(MessageSelection.IS_ITEM);
+        return isComplete ? point(row, Double.NaN, topic) : null;
     }
 
     private Point point(ResultSet row, double value, @Nullable String topic) throws SQLException {

@@ -1051,6 +1051,23 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldEndALevelWhenAnItemReturnsToItsFeedWithoutTheField() throws Exception {
+        new Partition()
+                .add(NOON, GARAGE, item(CHANGE, NOON, "{\"free\":4}"))
+                .add(minute(1), GARAGE, fix(TrackerTopics.FORGET, NOON, 0, ""))
+                .add(minute(1).plusSeconds(1), GARAGE, item(CHANGE, minute(1), "{}"))
+                .recordWith(FLEET);
+
+        Series level = queries.series(
+                new MessageSelection(new TimeRange(NOON, minute(9)), List.of(EntityId.of(GARAGE)), null, null),
+                new Measure("free", SeriesKind.LEVEL, null, null, null),
+                HOURS,
+                day(1));
+
+        assertThat(level.steps()).singleElement().extracting("seconds").isEqualTo(60.0);
+    }
+
+    @Test
     void shouldContinueAnItemOfAFeedThatWasRecordedWithoutItsMark() throws Exception {
         Publication ofOlderVersion = item(CHANGE, NOON, "1");
         ofOlderVersion.put("userProperties", List.of());
