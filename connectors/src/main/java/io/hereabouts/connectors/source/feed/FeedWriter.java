@@ -178,7 +178,11 @@ final class FeedWriter implements AutoCloseable {
         if (!done.isEmpty()) {
             inDoubt.forEach(published::put);
             store(inDoubt);
-            publish(changes.publications(mapping, names, now));
+            List<RecordMapper.Mapped> all = changes.publications(mapping, names, now);
+            int removals = all.size() - changes.updates().size();
+            // Kafka orders only within a partition, and no past state may have an item beside its successor.
+            publish(all.subList(0, removals));
+            publish(all.subList(removals, all.size()));
             store(done);
             done.forEach(published::put);
         }
