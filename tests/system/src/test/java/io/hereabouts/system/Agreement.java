@@ -184,11 +184,15 @@ final class Agreement {
                 boolean showsReplay = !reports(live) && reports(replayed);
                 Result last = lastResults.getOrDefault(topic, new Result(MissingNode.getInstance(), false));
 
-                compareNumbers("live " + topic, liveResults.getOrDefault(topic, MissingNode.getInstance()), live);
+                compareNumbers("live " + topic, liveResult(topic), live);
                 compare(topic + " is replayed", last.replayed(), showsReplay);
                 compareNumbers("last " + topic, last.payload(), showsReplay ? replayed : live);
             }
         }
+    }
+
+    synchronized JsonNode liveResult(String topic) {
+        return liveResults.getOrDefault(topic, MissingNode.getInstance());
     }
 
     private static boolean reports(Map<String, Number> result) {
@@ -278,7 +282,7 @@ final class Agreement {
     }
 
     /** Returns the names of the live events of an entity in which a field has a value. */
-    private List<String> events(String field, String value, String entity) {
+    synchronized List<String> events(String field, String value, String entity) {
         return liveEvents.stream()
                 .filter(event -> event.path(field).asText().equals(value)
                         && event.path("entity").asText().equals(entity))

@@ -1,5 +1,13 @@
 package io.hereabouts.system;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import io.hereabouts.connectors.source.feed.FeedSourceConfig;
+import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.runtime.fetch.HttpResource;
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static io.hereabouts.testkit.mqtt.MqttPackets.propertyValues;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -37,20 +45,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the messages of a {@link Town} through a real stack, with one MQTT client for each device, and compares the
- * answers with the {@link TownModel} after each round. The rounds are dated in the last minutes, so that the test does
- * not have to wait for them.
+ * Sends the messages of a {@link Town} through a real stack, with one MQTT client for each device, and one source and
+ * HTTP server for each feed. Compares the answers with the models after each round, and the past states of the feeds at
+ * the end. The rounds are dated in the last minutes, so that the test does not have to wait for them.
  */
 class AgreementIT implements Agreement.Api {
 
     private static final int ROUNDS = 6;
     private static final int MAX_AGE = Town.LAG / 2;
+    private static final int ITEM_AGE = 60;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final TownModel model = new TownModel(MAX_AGE);
     private final Agreement agreement = new Agreement(model, this, MAX_AGE);
     private final Set<List<String>> publicationIds = ConcurrentHashMap.newKeySet();
     private final Map<String, MqttTestClient> devices = new HashMap<>();
+    private final Map<FeedAgreement, FeedServer> feeds = new LinkedHashMap<>();
     private List<Town.StateAlarm> stateAlarms = Town.STATE_ALARMS;
     private Cluster cluster;
     private EmbeddedStack stack;
@@ -62,7 +72,7 @@ class AgreementIT implements Agreement.Api {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         cluster = new Cluster(directory, 2);
-        cluster.applyRules(Town.rules(MAX_AGE, stateAlarms));
+        cluster.applyRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms));
         stack = cluster.startStack(Town.world().entrySet().stream()
                 .map(site -> TrackerDriver.site(site.getKey(), site.getValue(), Map.of()))
                 .toList());
@@ -85,7 +95,10 @@ class AgreementIT implements Agreement.Api {
 
     @Test
     void shouldAgreeWithTheModelAfterEachRoundThroughAKill() throws Exception {
-        Town town = new Town(Long.getLong("hereabouts.agreement.seed", 1));
+        long seed = Long.getLong("hereabouts.agreement.seed", 1);
+        Town town = new Town(seed);
+        startSource(new TownFeed(TownFeed.CARS, seed), MAX_AGE);
+        startSource(new TownFeed(TownFeed.BIKES, seed), ITEM_AGE);
         long start = now() - (long) ROUNDS * Town.ROUND;
         for (int round = 1; round <= ROUNDS; round++) {
             long end = start + (long) round * Town.ROUND;
@@ -93,12 +106,14 @@ class AgreementIT implements Agreement.Api {
                 forget(town.forget());
             }
             town.round(end - Town.ROUND).stream().map(Arrival::message).forEach(this::send);
+            feeds.forEach((feed, server) -> serveRound(feed, server, end - Town.ROUND));
+            long settled = now() + 1;
             if (round == ROUNDS / 2) {
                 victim.kill();
                 stack.startTracker(cluster.meters);
             } else if (round == ROUNDS / 2 + 1) {
                 stateAlarms = Town.LATER_STATE_ALARMS;
-                cluster.applyRules(Town.rules(MAX_AGE, stateAlarms));
+                cluster.applyRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms));
             }
 
             await("round " + round)
@@ -107,11 +122,40 @@ class AgreementIT implements Agreement.Api {
                     .untilAsserted(() -> {
                         agreement.check(start, end, now(), stateAlarms);
                         Town.DISTRICTS.forEach(this::checkMessageTo);
+                        for (FeedAgreement feed : feeds.keySet()) {
+                            feed.check(start, settled, now());
+                        }
                     });
+            feeds.keySet().forEach(feed -> feed.remember(Instant.now().truncatedTo(ChronoUnit.MILLIS)));
 
             // The van returns with a clean session when it sends its next message.
             disconnect("van/" + (1 + round % 4));
         }
+        for (FeedAgreement feed : feeds.keySet()) {
+            await("past states").atMost(TIMEOUT).untilAsserted(feed::checkPast);
+        }
+    }
+
+    private void startSource(TownFeed feed, long maxAge) throws Exception {
+        FeedServer server = cluster.add(new FeedServer());
+        server.serve("{\"items\": []}".getBytes(UTF_8));
+        HttpResource url = HttpResource.of(server.url(), List.of("X-Key: " + FeedServer.KEY), name -> FeedServer.KEY);
+        RowMapping mapping = RowMapping.parseForFeed(feed.mapping());
+        cluster.add(new FeedSourceConfig(feed.kind, url, mapping, Duration.ofMillis(100), line -> {})
+                .launch(cluster.settings(), cluster.topics, new SimpleMeterRegistry()));
+        feeds.put(new FeedAgreement(feed, agreement, this, maxAge), server);
+    }
+
+    /** Gives each answer of a round to one poll, and the last one to all later polls. */
+    private static void serveRound(FeedAgreement feed, FeedServer server, long start) {
+        List<TownFeed.Answer> answers = new ArrayList<>();
+        for (int second = 0; second < Town.ROUND; second += TownFeed.INTERVAL) {
+            answers.add(feed.feed.answer(start + second));
+        }
+        answers.add(Iterables.getLast(answers));
+        answers.forEach(feed.model::add);
+        server.serveInTurn(Lists.transform(answers, TownFeed.Answer::bodies));
+        server.awaitPoll();
     }
 
     private void disconnect(String entity) {
@@ -192,6 +236,7 @@ class AgreementIT implements Agreement.Api {
     public JsonNode series(List<String> entities, String field, String kind, long from, long to) throws Exception {
         String query = "history/series?field=%s&kind=%s&step=%d&from=%s&to=%s"
                 .formatted(field, kind, Agreement.STEP, Agreement.timestamp(from), Agreement.timestamp(to));
+        query += kind.equals("level") ? "&maxAge=" + MAX_AGE : "";
         JsonNode answer = entities.equals(Town.GARAGES)
                 ? api.expect(200, "POST", query, "{'stages': [{'categories': ['garage']}]}")
                 : api.expect(200, "GET", query + "&entity=" + entities.get(0), "");

@@ -1,5 +1,12 @@
 package io.hereabouts.system;
 
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.connectors.source.feed.SourceWithoutKafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,17 +53,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the tracker, the aggregator, the console's state and the history on the messages of a {@link Town}, without
- * Kafka and with a simulated clock, and compares their answers with the {@link TownModel} after each round.
+ * Runs the tracker, the aggregator, the console's state and the history on the messages of a {@link Town}, and sources
+ * on its feeds, without Kafka and with a simulated clock. Compares their answers with the models after each round, and
+ * the past states of the feeds at the end.
  */
 class AgreementSimulationTest implements Agreement.Api {
 
     private static final int ROUNDS = 16;
     private static final int MAX_AGE = 5 * Town.ROUND;
 
+    /** Unchanged items need refreshes to stay younger than this, also if a poll lacks them. */
+    private static final int ITEM_AGE = 100;
+
+    /** The seconds into a round of its first poll. They are chosen so that no item expires at the end of a round. */
+    private static final int FIRST_POLL = 20;
+
+    private final Map<FeedAgreement, SourceWithoutKafka> feeds = new LinkedHashMap<>();
+    private final List<ConsumerRecord<byte[], byte[]>> events = new ArrayList<>();
     private final TownModel model = new TownModel(MAX_AGE);
     private final Agreement agreement = new Agreement(model, this, MAX_AGE);
     private List<Town.StateAlarm> stateAlarms = Town.STATE_ALARMS;
+    private long nextPoll;
     private TrackerDriver tracker;
     private AggregatorDriver aggregator;
     private StateWithoutKafka console;
@@ -69,13 +86,19 @@ class AgreementSimulationTest implements Agreement.Api {
         for (var site : Town.world().entrySet()) {
             tracker.addSite(site.getKey(), site.getValue());
         }
-        String rules = Town.rules(MAX_AGE, stateAlarms);
-        tracker.useRules(rules);
+        tracker.useRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms));
         aggregator = new AggregatorDriver(tracker, directory.resolve("aggregator"));
         console = new StateWithoutKafka(tracker.world);
-        database = HistoryDatabase.embedded(directory.resolve("history"));
-        recorder = new RecorderWithoutKafka(
-                database, RuleSet.parse(rules, DescriptorLimits.DEFAULT).history());
+        database = openHistory(directory.resolve("history"));
+        recorder = new RecorderWithoutKafka(database, rules().history());
+    }
+
+    HistoryDatabase openHistory(Path directory) {
+        return HistoryDatabase.embedded(directory);
+    }
+
+    private RuleSet rules() throws Exception {
+        return RuleSet.parse(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms), DescriptorLimits.DEFAULT);
     }
 
     @AfterEach
@@ -105,6 +128,13 @@ class AgreementSimulationTest implements Agreement.Api {
         Town town = new Town(seed);
         Random faults = new Random(seed);
         long start = now().getEpochSecond();
+        for (String kind : List.of(TownFeed.CARS, TownFeed.BIKES)) {
+            TownFeed feed = new TownFeed(kind, seed);
+            feeds.put(
+                    new FeedAgreement(feed, agreement, this, feed.hasOwnTimes() ? MAX_AGE : ITEM_AGE),
+                    new SourceWithoutKafka(feed.mapping(), rules()));
+        }
+        nextPoll = start + FIRST_POLL;
         for (int round = 1; round <= ROUNDS; round++) {
             long end = start + (long) round * Town.ROUND;
             if (round % 3 == 0) {
@@ -124,16 +154,22 @@ class AgreementSimulationTest implements Agreement.Api {
             }
             if (round == ROUNDS / 2) {
                 stateAlarms = Town.LATER_STATE_ALARMS;
-                tracker.useRules(Town.rules(MAX_AGE, stateAlarms));
+                tracker.useRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms));
             }
             passUntil(end - 2);
             console.update(tracker.states());
-            recorder.catchUp(tracker.publications());
+            recorder.catchUp(tracker.publications(), events);
             try {
                 agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
+                for (FeedAgreement feed : feeds.keySet()) {
+                    feed.check(start, nextPoll - TownFeed.INTERVAL, now().getEpochSecond());
+                }
             } catch (AssertionError e) {
                 throw new AssertionError("Seed " + seed + ", round " + round + ": " + e.getMessage(), e);
             }
+        }
+        for (FeedAgreement feed : feeds.keySet()) {
+            feed.checkPast();
         }
     }
 
@@ -143,12 +179,49 @@ class AgreementSimulationTest implements Agreement.Api {
 
     private void passUntil(long second) throws Exception {
         while (now().getEpochSecond() < second) {
+            runSources();
             aggregator
-                    .pass(Duration.ofSeconds(Math.min(5, second - now().getEpochSecond())))
+                    .pass(Duration.ofSeconds(Math.min(5, Math.min(second, nextPoll) - now().getEpochSecond())))
                     .forEach(result -> observe(result.value));
-            tracker.events().forEach(this::observe);
+            for (Publication event : tracker.events()) {
+                observe(event);
+                events.add(recordOf(event));
+            }
             tracker.readStateRecords();
         }
+    }
+
+    /** Polls the feeds if that is due, and publishes their changes and refreshes. */
+    private void runSources() throws Exception {
+        if (now().getEpochSecond() == nextPoll) {
+            for (Map.Entry<FeedAgreement, SourceWithoutKafka> each : feeds.entrySet()) {
+                TownFeed.Answer answer = each.getKey().feed.answer(nextPoll);
+                each.getKey().remember(now().minusMillis(1));
+                each.getKey().model.add(answer);
+                each.getValue().poll(answer.bodies(), tracker.now());
+            }
+            nextPoll += TownFeed.INTERVAL;
+        }
+        for (SourceWithoutKafka source : feeds.values()) {
+            source.publish(tracker.now())
+                    .forEach(each -> tracker.write(each.entity().value(), Framing.encode(each.publication())));
+        }
+    }
+
+    /** Returns the record of the Kafka topic {@code events} for an event that the tracker has just written. */
+    private ConsumerRecord<byte[], byte[]> recordOf(Publication event) throws Exception {
+        return new ConsumerRecord<>(
+                "events",
+                0,
+                events.size(),
+                tracker.now(),
+                TimestampType.LOG_APPEND_TIME,
+                0,
+                0,
+                TrackerDriver.payload(event).path("entity").asText().getBytes(UTF_8),
+                Framing.encode(event),
+                new RecordHeaders(),
+                Optional.empty());
     }
 
     private void observe(Publication publication) {
@@ -173,7 +246,11 @@ class AgreementSimulationTest implements Agreement.Api {
 
     @Override
     public JsonNode state(Map<String, String> parameters) throws Exception {
-        return asSent(console.search(parameters, now()));
+        String at = parameters.get("at");
+        return asSent(
+                at == null
+                        ? console.search(parameters, now())
+                        : console.search(parameters, new HistoryQueries(database), Instant.parse(at)));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -110,12 +111,20 @@ final class FeedServer implements AutoCloseable {
 
     /** Serves pages that link to each other in a header field. The links lack the key. */
     void servePages(byte[]... pages) {
-        servePages(page -> page + 1 < pages.length ? "?page=" + (page + 1) : "", page -> pages[page]);
+        current = handlerOf(List.of(pages));
     }
 
     /** @param nextLink returns the link of a page, or an empty text; the pages are numbered from 0 */
     void servePages(IntFunction<String> nextLink, IntFunction<byte[]> body) {
-        current = exchange -> {
+        current = handlerOf(nextLink, body);
+    }
+
+    private static HttpHandler handlerOf(List<byte[]> pages) {
+        return handlerOf(page -> page + 1 < pages.size() ? "?page=" + (page + 1) : "", pages::get);
+    }
+
+    private static HttpHandler handlerOf(IntFunction<String> nextLink, IntFunction<byte[]> body) {
+        return exchange -> {
             String query = exchange.getRequestURI().getQuery();
             int page = query.startsWith("page=") ? Integer.parseInt(query.substring(5, query.indexOf('&'))) : 0;
             if (!nextLink.apply(page).isEmpty()) {
@@ -126,6 +135,19 @@ final class FeedServer implements AutoCloseable {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(body.apply(page));
         };
+    }
+
+    /** Gives the pages of each answer to one poll, and blocks until the last answer, which stays, is reached. */
+    void serveInTurn(List<List<byte[]>> answers) {
+        AtomicInteger polls = new AtomicInteger();
+        HttpHandler earlier = current;
+        current = exchange -> {
+            boolean isFirstPage = !exchange.getRequestURI().getQuery().startsWith("page=");
+            int poll = Math.min(polls.addAndGet(isFirstPage ? 1 : 0), answers.size());
+            // The poll that is under way gets the remaining pages of the earlier answer.
+            (poll == 0 ? earlier : handlerOf(answers.get(poll - 1))).handle(exchange);
+        };
+        await().atMost(Duration.ofMinutes(2)).until(() -> polls.get() >= answers.size());
     }
 
     void fail(Fault fault) {

@@ -176,13 +176,19 @@ final class Town {
         return new Geofence(collection, place, new Place(place.id, place.west - 0.00029, place.east + 0.00029));
     }
 
-    static String rules(long maxAge, List<StateAlarm> stateAlarms) {
+    /** @param itemAge the seconds after which the item of a feed is silent, and a bike is too old for its aggregate */
+    static String rules(long maxAge, long itemAge, List<StateAlarm> stateAlarms) {
         return """
                publish:
                  - {topic: 'town/{kind}/{id}/+', entity: '{kind}/{id}', locates-client: true}
                history:
                  town: {topic: 'town/#'}
+                 feeds: {topic: 'feed/#'}
+               silence:
+                 item-quiet: {topic: 'feed/#', after: ITEM_AGE}
                collections:
+                 cars: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/car/#'}
+                 bikes: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/bike/#'}
                  districts: {geofences: {stages: [{categories: [district]}]}, topic: 'town/#'}
                  depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, topic: 'town/van/#'}
                aggregates:
@@ -191,7 +197,11 @@ final class Town {
                  district-load: {collection: districts, TIMES, LOAD}
                  present: {collection: districts, TIMES}
                  parked: {collection: depots, TIMES}
+                 car-load: {collection: cars, TIMES, LOAD}
+                 bike-load: {collection: bikes, every: 1, max-age: ITEM_AGE, LOAD}
                alarms:
+                 item-loaded: {topic: 'feed/#', test: state, raise: payload.load > 5}
+                 item-reports-load: {topic: 'feed/#', raise: payload.load > 5}
                  warm: {topic: 'town/+/+/main', raise: payload.temp > 5}
                  still-warm: {topic: 'town/+/+/main', raise: payload.temp > 5, for: 12.5}
                  running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots}
@@ -203,6 +213,7 @@ final class Town {
                         "GARAGES",
                         "for: {stages: [{categories: [district]}]},"
                                 + " members: {stages: [{references: ['{id}'], categories: [garage]}]}")
+                .replace("ITEM_AGE", "" + itemAge)
                 .replace("TIMES", "every: 1, max-age: " + maxAge)
                 .replace(
                         "LOAD",

@@ -1,5 +1,7 @@
 package io.hereabouts.console.state;
 
+import java.util.HashMap;
+import io.hereabouts.history.HistoryQueries;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.hereabouts.console.http.Request;
@@ -47,9 +49,22 @@ public final class StateWithoutKafka {
     /** Returns the features that {@code /api/state} has for these parameters. */
     public JsonNode search(Map<String, String> parameters, Instant now) throws Exception {
         ArrayNode features = Request.JSON.createArrayNode();
-        new QueryParser(parameters, ANYONE, world, entity -> Optional.empty())
+        parser(parameters)
                 .parse(null, now)
                 .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
         return features;
+    }
+
+    /** Returns the features that {@code /api/state} has for these parameters at a past time. */
+    public JsonNode search(Map<String, String> parameters, HistoryQueries history, Instant at) throws Exception {
+        Map<String, EntityState> states = new HashMap<>();
+        var unused = history.snapshot(parser(parameters).selectionAt(at), at, states::put);
+        StateWithoutKafka past = new StateWithoutKafka(world);
+        past.update(states);
+        return past.search(parameters, at);
+    }
+
+    private QueryParser parser(Map<String, String> parameters) {
+        return new QueryParser(parameters, ANYONE, world, entity -> Optional.empty());
     }
 }
