@@ -34,7 +34,7 @@ function style(feature) {
         textBaseline: 'bottom',
         offsetY: -12,
         padding: [2, 4, 2, 4],
-        fill: new Fill({ color }),
+        fill: new Fill({ color: colour('text') }),
         stroke: new Stroke({ color: faded(colour('map'), 0.9), width: 3 }),
     });
     return [area, new Style({ text, geometry: feature.get('anchor') })];
