@@ -3,6 +3,7 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.model.geofence.Area;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -111,7 +112,11 @@ final class Retained extends RetainedMessage {
     @Override
     public Message message() {
         try {
-            return Message.of(key().entity(), publication(), 0);
+            // Parsing a large polygon takes far longer than sending the message.
+            Area parsed = parsedGeofence();
+            return parsed == null
+                    ? Message.of(key().entity(), publication(), 0)
+                    : new Message(key().entity(), publication(), 0, location(), parsed);
         } catch (UndecodableException e) {
             throw new IllegalStateException(NO_LONGER_VALID, e);
         }

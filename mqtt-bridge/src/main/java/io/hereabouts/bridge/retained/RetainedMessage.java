@@ -95,11 +95,16 @@ public abstract class RetainedMessage {
         return location != null || hasGeofence();
     }
 
+    /** Returns the area in which subscribers must be; null if there is none, or if it has to be parsed again. */
+    final @Nullable Area parsedGeofence() {
+        Reference<Area> parsed = geofence;
+        return parsed == null ? null : parsed.get();
+    }
+
     /** Returns the area in which subscribers must be, which may have to be parsed again; null if there is none. */
     final @Nullable Area geofence(WorkBudget budget) {
-        Reference<Area> parsed = geofence;
-        Area area = parsed == null ? null : parsed.get();
-        if (parsed != null && area == null) {
+        Area area = parsedGeofence();
+        if (hasGeofence() && area == null) {
             budget.spend((long) STEPS_PER_CHARACTER * geofenceCharacters);
             area = message().geofence();
             geofence = new SoftReference<>(area);
