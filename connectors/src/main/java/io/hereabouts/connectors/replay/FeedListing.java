@@ -23,9 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param bad the number of items that the mapping has refused
  * @param badEntities the entities of the refused items, as far as they are known, and those of {@link #keeping}
  * @param firstProblem why the first item was refused; null if there is none
+ * @param areaAsPoint see {@link Derivation#areaAsPoint}
  */
 public record FeedListing(
-        Map<RetainedKey, FeedItem> items, int bad, Set<String> badEntities, @Nullable String firstProblem) {
+        Map<RetainedKey, FeedItem> items,
+        int bad,
+        Set<String> badEntities,
+        @Nullable String firstProblem,
+        @Nullable String areaAsPoint) {
 
     /** Thrown if an answer does not say which items exist. */
     public static final class UnusableException extends Exception {
@@ -90,17 +95,19 @@ public record FeedListing(
             throw new UnusableException(
                     "no item has a position or a field that the mapping reads", /* hasList= */ true);
         }
-        return new FeedListing(items, problems.size(), badEntities, first);
+        return new FeedListing(items, problems.size(), badEntities, first, derivation.areaAsPoint());
     }
 
     /** Returns a listing that leaves the unlisted items of further entities as they are, like those of bad items. */
     public FeedListing keeping(Set<String> entities) {
-        return new FeedListing(items, bad, Sets.union(badEntities, entities), firstProblem);
+        return new FeedListing(items, bad, Sets.union(badEntities, entities), firstProblem, areaAsPoint);
     }
 
+    /** Counts the items that have neither a location nor a geofence. */
     public long countWithoutPosition() {
         return items.values().stream()
-                .filter(item -> item.metadata().location() == null)
+                .filter(item ->
+                        item.metadata().location() == null && item.metadata().geofence() == null)
                 .count();
     }
 

@@ -48,6 +48,7 @@ class RulesSchemaTest {
     void shouldGenerateTheTablesOfTheReference() {
         verifyTable("document", ROOT);
         verifyTable("location", ROOT.at("/$defs/location"));
+        verifyTable("area", ROOT.at("/$defs/area"));
         for (JsonNode rules : ROOT.get("properties")) {
             JsonNode rule = rules.get(rules.has("items") ? "items" : "additionalProperties");
             verifyTable(rule.get("$ref").asText().replace("#/$defs/", ""), referenced(rule));
@@ -95,6 +96,9 @@ class RulesSchemaTest {
         }
         if (part.has("$ref")) {
             objects += compareKeys(referenced(part), document);
+        }
+        if (part.at("/then/$ref").asText().equals("#/$defs/area")) {
+            objects += compareKeys(part.get("then"), document);
         }
         if (part.has("items")) {
             objects += compareKeys(part.get("items"), document.formatted("[%s]"));

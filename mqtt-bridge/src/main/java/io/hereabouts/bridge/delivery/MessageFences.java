@@ -21,12 +21,6 @@ public final class MessageFences {
 
     private static final int ENTRY_CHARACTERS = 100;
 
-    /**
-     * The limit on the segments of a polygon that reach one latitude. It keeps a point-in-polygon test at a few
-     * microseconds, which matters because no quota is charged for testing subscribers against a message's geofence.
-     */
-    private static final int MAX_SEGMENTS_AT_ONE_LATITUDE = 400;
-
     private static final LruCache<String, Geofence> CACHE =
             new LruCache<>(MAX_CHARACTERS, (text, fence) -> ENTRY_CHARACTERS + text.length());
 
@@ -89,10 +83,11 @@ public final class MessageFences {
         if (geofence instanceof Geofence.AroundEntity) {
             throw new IllegalArgumentException("AROUND with an entity is for subscriptions only");
         }
-        if (geofence instanceof Polygons polygons && polygons.segmentsAtOneLatitude() > MAX_SEGMENTS_AT_ONE_LATITUDE) {
-            throw new IllegalArgumentException(
-                    "geometry is too complex for a message: " + polygons.segmentsAtOneLatitude()
-                            + " of its segments reach one latitude, the limit is " + MAX_SEGMENTS_AT_ONE_LATITUDE);
+        if (geofence instanceof Polygons polygons
+                && polygons.segmentsAtOneLatitude() > GeofenceCodec.MAX_SEGMENTS_AT_ONE_LATITUDE) {
+            throw new IllegalArgumentException("geometry is too complex for a message: "
+                    + polygons.segmentsAtOneLatitude() + " of its segments reach one latitude, the limit is "
+                    + GeofenceCodec.MAX_SEGMENTS_AT_ONE_LATITUDE);
         }
     }
 }

@@ -38,6 +38,12 @@ public final class GeofenceCodec {
     /** The maximum length of a geofence or location that a client may send, in bytes of UTF-8. */
     public static final int MAX_BYTES = 32 << 10;
 
+    /**
+     * The limit on the segments of a message's geofence that reach one latitude. It keeps a point-in-polygon test at a
+     * few microseconds, which matters because no quota is charged for testing subscribers against such a geofence.
+     */
+    public static final int MAX_SEGMENTS_AT_ONE_LATITUDE = 400;
+
     private static final Pattern FORM = Pattern.compile("(CIRCLE|ENVELOPE|AROUND|ENTITY)", Pattern.CASE_INSENSITIVE);
     private static final Pattern CALL =
             Pattern.compile(FORM.pattern() + "\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);

@@ -44,13 +44,16 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -391,6 +394,100 @@ class FeedSourceIT {
                                 + ", \"data\": {\"stations\": [",
                         "]}}"))
                 .getBytes(UTF_8);
+    }
+
+    @Test
+    void shouldWarnEverybodyNearAnAreaWithTheMappingOfTheGuide() throws Exception {
+        try (WarningFeed feed = WarningFeed.generated()) {
+            warnAsPostgisExpects(feed, 6);
+        }
+    }
+
+    @Test
+    @Tag("real-data")
+    void shouldWarnEverybodyNearTheFiresOfNewSouthWales() throws Exception {
+        try (WarningFeed feed = WarningFeed.published("nsw-fires-2020-02-14")) {
+            warnAsPostgisExpects(feed, 4);
+        }
+    }
+
+    /** At each of some random points, one client waits for the warnings, one subscribes later, and one drives there. */
+    private void warnAsPostgisExpects(WarningFeed feed, int pointsPerFeature) throws Exception {
+        Random random = new Random(11);
+        List<Location> points = IntStream.range(0, feed.size())
+                .mapToObj(feature -> feed.pointsAround(feature, 12_000, pointsPerFeature, random))
+                .flatMap(List::stream)
+                .toList();
+        Map<Location, List<String>> due = new LinkedHashMap<>();
+        points.forEach(point -> due.put(point, new ArrayList<>()));
+        for (int feature = 0; feature < feed.size(); feature++) {
+            String topic = "warnings/"
+                    + feed.json.at("/features/" + feature + "/properties/guid").asText();
+            Iterator<Location> each = points.iterator();
+            for (double metres : feed.distances(feature, /* withLines= */ true, points)) {
+                // A point within the tolerance may or may not be told, so it is left out.
+                due.computeIfPresent(each.next(), (point, topics) -> {
+                    topics.addAll(metres <= 5_000 ? List.of(topic) : List.of());
+                    return metres > 5_000 && metres <= 5_105 ? null : topics;
+                });
+            }
+        }
+        assertThat(due.values()).anyMatch(List::isEmpty).anyMatch(topics -> topics.size() > 1);
+        int port = cluster.startStack(List.of()).mqttPort();
+        Map<MqttTestClient, List<String>> expected = new HashMap<>();
+        due.forEach((point, topics) -> expected.put(resident(port, "early " + point, point), topics));
+        Matcher example = Pattern.compile("```yaml\n([^`]*geofence:[^`]*)```")
+                .matcher(Files.readString(Path.of("../../docs/guides/feeds.md")));
+        assertThat(example.find()).isTrue();
+        server.serve(JSON.writeValueAsBytes(feed.json));
+
+        ChildProcess source = source(
+                        "test", "--mapping", Files.writeString(directory.resolve("warnings.yaml"), example.group(1)))
+                .awaitReady();
+
+        ThrowingRunnable isEverybodyTold = () -> expected.forEach((client, topics) -> assertThat(client.received())
+                .map(each -> each.getTopic().toString())
+                .containsExactlyInAnyOrderElementsOf(topics));
+        eventually(isEverybodyTold);
+        due.forEach((point, topics) -> expected.put(resident(port, "late " + point, point), topics));
+        eventually(isEverybodyTold);
+        Location elsewhere = new Location(1, 1);
+        MqttTestClient driver = resident(port, "driver", elsewhere);
+        List<String> onTheWay = new ArrayList<>();
+        expected.put(driver, onTheWay);
+        due.forEach((point, topics) -> {
+            onTheWay.addAll(topics);
+            driver.publish("hereabouts/location", AT_LEAST_ONCE, point.toString());
+            await().pollInterval(Duration.ofMillis(2))
+                    .atMost(TIMEOUT)
+                    .until(() -> driver.received().size() >= onTheWay.size());
+            driver.publish("hereabouts/location", AT_LEAST_ONCE, elsewhere.toString());
+        });
+        eventually(isEverybodyTold);
+        assertThat(total("changed")).isEqualTo(feed.size());
+        assertThat(source.output()).doesNotContain("geofence:");
+    }
+
+    private MqttTestClient resident(int port, String id, Location at) {
+        MqttTestClient client = cluster.add(MqttTestClient.connected(port, id));
+        client.publish("hereabouts/location", AT_LEAST_ONCE, at.toString());
+        client.subscribe("warnings/#", AT_LEAST_ONCE);
+        return client;
+    }
+
+    @Test
+    void shouldSayOnceThatTheMappingTurnsAreasIntoPoints() throws Exception {
+        String feed =
+                """
+                {"type": "FeatureCollection", "features": [{"type": "Feature", "id": 1, "properties": {"level": %d},
+                  "geometry": {"type": "Polygon", "coordinates": [[[1, 1], [2, 1], [2, 2], [1, 1]]]}}]}""";
+        server.serve(feed.formatted(1).getBytes(UTF_8));
+        ChildProcess source = source().awaitReady();
+
+        server.serve(feed.formatted(2).getBytes(UTF_8));
+
+        eventually(() -> assertThat(total("changed")).isEqualTo(2));
+        assertThat(source.output()).containsOnlyOnce("geofence: {geometry: item.geometry, distance: 5000}");
     }
 
     @Test

@@ -84,6 +84,7 @@ final class FeedSource implements Connector {
     private volatile @Nullable String feedProblem = "waiting for the first answer";
     private volatile @Nullable String kafkaProblem = "publishing the first answer";
     private boolean isReported;
+    private boolean hasWarnedOfAreas;
     private List<String> ruleWarnings = List.of();
 
     private FeedSource(
@@ -183,6 +184,13 @@ final class FeedSource implements Connector {
                             + " for fewer items",
                     config.feed(),
                     answer.whyIncomplete());
+        }
+        if (listing.areaAsPoint() != null && !hasWarnedOfAreas) {
+            hasWarnedOfAreas = true;
+            LOG.warn(
+                    "The mapping turns areas into points. To tell everybody in an area or within 5 km of it, use this"
+                            + " line in --mapping: geofence: {geometry: {}, distance: 5000}",
+                    listing.areaAsPoint());
         }
         Set<RetainedKey> kept = missing.onPoll(writer.published().keys(), listing, Extent.of(answer), now);
         last = new Poll(mapping, listing, answer, now, kept);

@@ -151,7 +151,7 @@ final class FeedWriter implements AutoCloseable {
      */
     int removeAll(RowMapping mapping, long now) throws SinkFailedException, ConnectorException, InterruptedException {
         FeedChanges changes =
-                apply(new FeedListing(Map.of(), 0, Set.of(), null), mapping, Freshness.WITHOUT_RULES, now, now);
+                apply(new FeedListing(Map.of(), 0, Set.of(), null, null), mapping, Freshness.WITHOUT_RULES, now, now);
         try {
             send(id, null).get();
         } catch (KafkaException | ExecutionException e) {

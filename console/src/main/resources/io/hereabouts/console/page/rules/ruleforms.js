@@ -511,7 +511,14 @@ export const FORMS = {
             { name: 'expires', label: 'Time at which the message ends', example: '/until', isRare: true },
             { name: 'time-format', label: 'Format of these times', isRare: true },
             { name: 'time-zone', label: 'Time zone', placeholder: 'UTC', isRare: true },
-            { name: 'geofence', label: 'Area of the receivers', example: 'AROUND (500)', isRare: true },
+            {
+                name: 'geofence',
+                label: 'Area of the receivers',
+                type: 'mapping',
+                example: 'AROUND (500)',
+                hint: 'For a GeoJSON geometry in the message, write {"geometry": "/area", "distance": 5000}.',
+                isRare: true,
+            },
             { name: 'location.accuracy', label: 'Accuracy in meters', example: '/acc', isRare: true },
             {
                 name: 'location.when',

@@ -95,7 +95,8 @@ public final class GeometryRules {
         return problemOfPositions(geometry).or(() -> invalidity(geometry)).or(() -> problemOfParts(geometry));
     }
 
-    private static Optional<String> problemOfPositions(Geometry geometry) {
+    /** Checks only that a geometry is not empty and has coordinates in range. Returns an error message otherwise. */
+    public static Optional<String> problemOfPositions(Geometry geometry) {
         if (geometry.isEmpty()) {
             return Optional.of("geometry is EMPTY");
         }

@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param publications in the order of their times; those without a time come last, in the order of their items
  * @param problems why items, or the whole input, gave no publication
+ * @param areaAsPoint the {@code geometry} of {@code location}, such as {@code item.geometry}, if it has turned an area
+ *     into a point, and {@code geofence} has no {@code geometry}; otherwise null
  */
-public record Derivation(List<Derived> publications, List<Problem> problems) {
+public record Derivation(List<Derived> publications, List<Problem> problems, @Nullable String areaAsPoint) {
+
+    public Derivation(List<Derived> publications, List<Problem> problems) {
+        this(publications, problems, null);
+    }
 
     /**
      * A derived publication.

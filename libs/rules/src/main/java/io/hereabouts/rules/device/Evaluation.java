@@ -41,6 +41,10 @@ final class Evaluation {
     /** Whether a value has been read from outside the current item, since this field was last reset. */
     boolean hasReadPayload;
 
+    /** The {@code geometry} of {@code location}, once it has turned an area into a point. */
+    @Nullable
+    String areaAsPoint;
+
     /** The bytes that each derived publication will get in addition, such as the user properties of the original. */
     final int addedBytes;
 

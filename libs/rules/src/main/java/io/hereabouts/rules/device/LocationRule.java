@@ -1,11 +1,9 @@
 package io.hereabouts.rules.device;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.expression.DeviceExpression;
-import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.Map;
 import java.util.Optional;
@@ -20,12 +18,6 @@ import org.locationtech.jts.geom.Point;
  * @param when the condition that a message must satisfy for its position to be used; null if there is no condition
  */
 record LocationRule(@Nullable DeviceExpression when, Position position, @Nullable RuleValue accuracy) {
-
-    /** The work of finding the marker of a geometry, for each of its vertices. */
-    private static final int STEPS_PER_VERTEX = 50;
-
-    /** The length of the shortest vertex in a list, such as {@code [1,2],}. */
-    private static final int MIN_CHARACTERS_PER_VERTEX = 6;
 
     private interface Position {
         Location of(Evaluation evaluation) throws MissingValueException;
@@ -86,20 +78,18 @@ record LocationRule(@Nullable DeviceExpression when, Position position, @Nullabl
 
     /** Returns the {@link MarkerPoint} of a GeoJSON geometry. */
     private static Location marker(RuleValue geoJson, Evaluation evaluation) throws MissingValueException {
-        JsonNode json = geoJson.json(evaluation);
+        Geometry geometry = geoJson.geoJson(evaluation);
+        if (geometry.isEmpty()) {
+            throw RuleValue.noValue(geoJson.toString());
+        }
         Point marker;
         try {
-            Geometry geometry = GeometryCodec.readGeoJson(json);
-            evaluation.budget.charge((long) STEPS_PER_VERTEX * geometry.getNumPoints());
-            marker = geometry.isEmpty() ? null : MarkerPoint.of(geometry);
+            marker = MarkerPoint.of(geometry);
         } catch (IllegalArgumentException e) {
-            // The work before the error is unknown, and a list could repeat it for each item.
-            long maxVertices = json.toString().length() / MIN_CHARACTERS_PER_VERTEX;
-            evaluation.budget.charge(STEPS_PER_VERTEX * maxVertices);
             throw new MissingValueException(geoJson + ": " + e.getMessage()).asInvalid();
         }
-        if (marker == null) {
-            throw RuleValue.noValue(geoJson.toString());
+        if (geometry.getDimension() == 2) {
+            evaluation.areaAsPoint = geoJson.toString();
         }
         try {
             return degrees(marker.getX(), marker.getY());

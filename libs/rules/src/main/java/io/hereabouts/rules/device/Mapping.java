@@ -105,8 +105,12 @@ public final class Mapping {
         this.time = ofMessage.orElse(fixTime);
         this.messageId = written.parsed("message-id", scope::scalar).orElse(null);
         this.location = section.flatMap(keys -> LocationRule.read(keys, scope)).orElse(null);
-        this.geofence = written.parsed("geofence", text -> geofenceTemplate(text, scope))
-                .orElse(null);
+        this.geofence = written.isObject("geofence")
+                ? written.object("geofence")
+                        .flatMap(keys -> GeofenceRule.read(keys, scope, limits))
+                        .orElse(null)
+                : written.parsed("geofence", text -> geofenceTemplate(text, scope))
+                        .orElse(null);
         this.expires = TimeRule.read(written, "expires", scope).orElse(null);
         if (written.has("time")) {
             scope.declare("event_time");
@@ -304,6 +308,7 @@ public final class Mapping {
     public Derivation derive(List<? extends MappingInput> pages) {
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
+        String areaAsPoint = null;
         long bytes = 0;
         for (MappingInput page : pages) {
             Derivation derived = derive(page);
@@ -312,6 +317,7 @@ public final class Mapping {
             }
             publications.addAll(derived.publications());
             problems.addAll(derived.problems());
+            areaAsPoint = areaAsPoint == null ? derived.areaAsPoint() : areaAsPoint;
             for (Derived one : derived.publications()) {
                 bytes += one.payload().remaining() + one.metadata().geofenceLength();
             }
@@ -322,7 +328,7 @@ public final class Mapping {
             }
         }
         publications.sort(BY_TIME);
-        return new Derivation(publications, problems);
+        return new Derivation(publications, problems, areaAsPoint);
     }
 
     Derivation derive(MappingInput input, List<String> levels, int addedBytes, int maxItems) {
@@ -340,7 +346,7 @@ public final class Mapping {
             return new Derivation(List.of(), List.of(new Problem(null, "payload", e.reason(), 1)));
         }
         publications.sort(BY_TIME);
-        return new Derivation(publications, problems);
+        return new Derivation(publications, problems, geofence instanceof GeofenceRule ? null : evaluation.areaAsPoint);
     }
 
     /**

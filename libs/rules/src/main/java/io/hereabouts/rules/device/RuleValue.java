@@ -2,12 +2,20 @@ package io.hereabouts.rules.device;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.model.text.Decimals;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import org.locationtech.jts.geom.Geometry;
 
 /** A JSON Pointer or CEL expression with which a mapping extracts one value from its input. Immutable. */
 final class RuleValue {
 
     /** The magnitude (2^53) from which a double cannot represent every integer. */
     private static final double FIRST_INEXACT = 0x1p53;
+
+    /** The work of reading a geometry and finding its marker or its hash, for each of its vertices. */
+    private static final int STEPS_PER_VERTEX = 50;
+
+    /** The length of the shortest vertex in a list, such as {@code [1,2],}. */
+    private static final int MIN_CHARACTERS_PER_VERTEX = 6;
 
     interface Reader {
         JsonNode read(Evaluation evaluation) throws MissingValueException;
@@ -60,6 +68,21 @@ final class RuleValue {
             throw new MissingValueException(source + " is not a number");
         }
         return number;
+    }
+
+    /** Extracts a GeoJSON geometry, of which only the syntax is checked. */
+    Geometry geoJson(Evaluation evaluation) throws MissingValueException {
+        JsonNode json = json(evaluation);
+        try {
+            Geometry geometry = GeometryCodec.readGeoJson(json);
+            evaluation.budget.charge((long) STEPS_PER_VERTEX * geometry.getNumPoints());
+            return geometry;
+        } catch (IllegalArgumentException e) {
+            // The work before the error is unknown, and a list could repeat it for each item.
+            long maxVertices = json.toString().length() / MIN_CHARACTERS_PER_VERTEX;
+            evaluation.budget.charge(STEPS_PER_VERTEX * maxVertices);
+            throw new MissingValueException(source + ": " + e.getMessage()).asInvalid();
+        }
     }
 
     /** Extracts a non-empty string, a number or a timestamp, as text. A double is written without an exponent. */

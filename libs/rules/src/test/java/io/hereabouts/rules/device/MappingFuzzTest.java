@@ -14,6 +14,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Random;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.Arguments;
@@ -124,7 +129,23 @@ class MappingFuzzTest {
         String area = "{\"area\":{\"type\":\"Polygon\",\"coordinates\":[[" + "[0,0],[1,1],".repeat(60_000) + "[0,0]]]},"
                 + list + "}";
         String invalidArea = area.replace("[0,0]]]", "[0]]]");
+        String around = "each: /list\nto: out\ngeofence: {geometry: /area, distance: 10}";
+        Random random = new Random(1);
+        BiFunction<String, IntFunction<String>, String> shape = (type, position) -> IntStream.range(0, 60_000)
+                .mapToObj(position)
+                .collect(Collectors.joining(
+                        ",", "{\"area\":{\"type\":\"" + type + "\",\"coordinates\":[", "]}," + list + "}"));
+        IntFunction<String> anywhere = i -> "[%d,%d]".formatted(random.nextInt(-90, 90), random.nextInt(-90, 90));
+        IntFunction<String> nearby = i -> "[1.%d,1.%d]".formatted(random.nextInt(99_999), random.nextInt(99_999));
+        IntFunction<String> grid =
+                i -> (i % 2 == 0 ? "[[1,1.%03d],[2,1.%<03d]]" : "[[1.%03d,1],[1.%<03d,2]]").formatted(i % 1_000);
         return Stream.of(
+                        new String[] {around, area},
+                        new String[] {around, shape.apply("LineString", anywhere)},
+                        new String[] {around, shape.apply("LineString", nearby)},
+                        new String[] {around, shape.apply("MultiPoint", nearby)},
+                        new String[] {around, shape.apply("MultiLineString", i -> i < 1_000 ? grid.apply(i) : "[]")},
+                        new String[] {around, shape.apply("Polygon", i -> "[[0,0],[1,0],[0,1],[0,0]]")},
                         new String[] {"each: /list\nto: out\nfields: {a: /big, b: /big}", large},
                         new String[] {"each: /list\nto: out\nfields: {a: /big}", large},
                         new String[] {"each: /list\nto: '{/big}'", large},

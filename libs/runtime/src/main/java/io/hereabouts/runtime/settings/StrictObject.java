@@ -247,6 +247,12 @@ public final class StrictObject {
         return found != null && found.isObject() ? Optional.of(found.toString()) : text(key);
     }
 
+    /** Returns the text of a key or, if its value is a number, that number as text. */
+    public Optional<String> textOrNumber(String key) {
+        JsonNode found = get(key);
+        return found != null && found.isNumber() ? Optional.of(found.asText()) : text(key);
+    }
+
     private String at(String key) {
         return join(path, key);
     }
@@ -270,6 +276,12 @@ public final class StrictObject {
     public boolean hasObjectWith(String key, String inner) {
         JsonNode found = get(key);
         return found != null && found.hasNonNull(inner);
+    }
+
+    /** Returns whether the value of a key is an object. Another type is not recorded as a problem. */
+    public boolean isObject(String key) {
+        JsonNode found = get(key);
+        return found != null && found.isObject();
     }
 
     /** Returns whether the value of a key is a text. Another type is not recorded as a problem. */

@@ -1,0 +1,140 @@
+package io.hereabouts.rules.device;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.geofence.AreaCover;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Polygons;
+import io.hereabouts.runtime.settings.StrictObject;
+import io.hereabouts.schemas.expression.DeviceExpression;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.geometry.GeometryCodec;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.geom.TopologyException;
+import org.locationtech.jts.io.WKBWriter;
+
+/**
+ * The section {@code geofence: {geometry: …, distance: …}} of a mapping. It turns a GeoJSON geometry into the text of a
+ * geofence that is within the limits for a message, and that covers at least everything within the distance.
+ * Thread-safe.
+ */
+final class GeofenceRule implements Scope.Text {
+
+    // The geofence may extend beyond the distance by these meters, plus this part of the distance.
+    private static final double TOLERANCE_METRES = 5;
+    private static final double TOLERANCE_OF_DISTANCE = 0.02;
+
+    /** Half of the Earth's circumference, within which a distance covers everything. */
+    private static final double MAX_METRES = 20_004_000;
+
+    /** The limit for one geometry, so that it does not use up the work that is allowed for a whole feed. */
+    private static final long MAX_STEPS = 500_000_000;
+
+    private static final int STEPS_PER_CHARACTER = 20;
+    private static final int CACHE_ENTRY_CHARACTERS = 200;
+
+    private final RuleValue geometry;
+    private final @Nullable RuleValue distance;
+
+    /** The geofences by a hash of their geometry and distance, because a feed lists the same areas in each answer. */
+    private final Cache<HashCode, String> cache;
+
+    private GeofenceRule(RuleValue geometry, @Nullable RuleValue distance, MappingLimits limits) {
+        this.geometry = geometry;
+        this.distance = distance;
+        this.cache = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumWeight(limits.cachedBytes())
+                .weigher((HashCode key, String text) -> CACHE_ENTRY_CHARACTERS + text.length())
+                .build();
+    }
+
+    /**
+     * Parses the section. Problems are recorded in {@code written}; after a problem, the result is empty or must not be
+     * used.
+     */
+    static Optional<GeofenceRule> read(StrictObject written, Scope scope, MappingLimits limits) {
+        Optional<RuleValue> geometry = written.require("geometry").parsed("geometry", scope::value);
+        Optional<String> metres = written.textOrNumber("distance");
+        RuleValue distance = metres.flatMap(text -> written.attempt("distance", () -> scope.scalar(text)))
+                .orElse(null);
+        if (metres.filter(text -> text.matches("-[\\d.]+")).isPresent()) {
+            written.problem("distance", "is negative, expected meters");
+        }
+        written.refuseUnknownKeys();
+        return geometry.map(value -> new GeofenceRule(value, distance, limits));
+    }
+
+    @Override
+    public String of(Evaluation evaluation) throws MissingValueException {
+        Geometry shape = geometry.geoJson(evaluation);
+        double metres = distance == null ? 0 : Math.min(distance.number(evaluation), MAX_METRES);
+        if (metres < 0) {
+            throw new MissingValueException(distance + " is negative");
+        }
+        HashCode key = Hashing.sha256()
+                .newHasher()
+                .putDouble(metres)
+                .putBytes(new WKBWriter().write(shape))
+                .hash();
+        String text = cache.getIfPresent(key);
+        if (text == null) {
+            try {
+                text = geofence(shape, metres, budgetOf(evaluation));
+            } catch (IllegalArgumentException | TopologyException e) {
+                throw new MissingValueException(geometry + ": " + e.getMessage());
+            }
+            cache.put(key, text);
+        }
+        return text;
+    }
+
+    private static WorkBudget budgetOf(Evaluation evaluation) {
+        WorkBudget ofInput = steps -> {
+            // A step of an expression takes twice as long as a step of a geometric operation.
+            evaluation.budget.charge(steps / 2);
+            if (evaluation.budget.isExhausted()) {
+                throw new TooComplexException(DeviceExpression.Budget.EXHAUSTED);
+            }
+        };
+        return ofInput.limitedTo(MAX_STEPS, "geometry is too complex: its geofence takes too much work; simplify it");
+    }
+
+    private static String geofence(Geometry shape, double metres, WorkBudget budget) {
+        if (shape instanceof Point point && metres > 0) {
+            return GeofenceCodec.write(new Circle(new Location(point.getX(), point.getY()), metres));
+        }
+        AreaCover cover = new AreaCover(shape, metres, budget);
+        Optional<String> text = metres == 0 ? withinLimits(cover.interior(), budget) : Optional.empty();
+        for (double tolerance = TOLERANCE_METRES + TOLERANCE_OF_DISTANCE * metres; text.isEmpty(); tolerance *= 2) {
+            text = cover.within(tolerance).flatMap(polygons -> withinLimits(polygons, budget));
+        }
+        return text.get();
+    }
+
+    /** Returns the WKT of polygons if an edge accepts it as the geofence of a message. */
+    private static Optional<String> withinLimits(Geometry polygons, WorkBudget budget) {
+        if (polygons.getNumPoints() > GeofenceCodec.MAX_BYTES / "1 2, ".length()) {
+            return Optional.empty();
+        }
+        String text = GeometryCodec.writeWkt(polygons);
+        budget.spend((long) STEPS_PER_CHARACTER * text.length());
+        try {
+            return text.length() <= GeofenceCodec.MAX_BYTES
+                            && ((Polygons) GeofenceCodec.read(text)).segmentsAtOneLatitude()
+                                    <= GeofenceCodec.MAX_SEGMENTS_AT_ONE_LATITUDE
+                    ? Optional.of(text)
+                    : Optional.empty();
+        } catch (TooComplexException e) {
+            return Optional.empty();
+        }
+    }
+}
