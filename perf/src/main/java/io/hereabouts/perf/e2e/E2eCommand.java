@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             SubscribeBenchmark.class,
             GeofencesBenchmark.class,
             RetainedBenchmark.class,
+            AreasBenchmark.class,
             TrackerBenchmark.class,
             RecordingBenchmark.class,
             ListsBenchmark.class,

@@ -1,8 +1,6 @@
 package io.hereabouts.perf.e2e;
 
-import static io.hereabouts.perf.e2e.LoadPacketWriter.string;
 import static io.hereabouts.perf.e2e.LoadPacketWriter.userProperties;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
@@ -14,7 +12,6 @@ import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.ops.Started;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,10 +20,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,7 +42,6 @@ final class RetainedBenchmark extends Benchmark {
 
     private static final int CITY_SITES = 50;
     private static final int NEAR_METRES = 500;
-    private static final byte[] PAYLOAD = "roadworks".getBytes(UTF_8);
     private static final int BYSTANDER_RATE = 500;
     private static final String P99 = "bystander's p99, ";
 
@@ -62,7 +57,7 @@ final class RetainedBenchmark extends Benchmark {
     @Range(max = 100)
     private int rounds = 4;
 
-    private final LongAdder refused = new LongAdder();
+    private long refused;
     private final List<Round> bystanderRounds = new ArrayList<>();
 
     @Override
@@ -78,10 +73,10 @@ final class RetainedBenchmark extends Benchmark {
         try (Started started = new Started()) {
             MeasuredBroker few = startWith(city, started);
             MeasuredBroker many = startWith(sites, started);
-            Mover amongFew = started.add(new Mover("move among 100", few, city, city, NEAR_METRES));
-            Mover amongMany = started.add(new Mover("move among " + messages, many, sites, city, NEAR_METRES));
-            Mover near = started.add(new Mover("jump with 500 m", many, sites, globe, NEAR_METRES));
-            Mover far = started.add(new Mover("jump with 5000 km", many, sites, globe, 5_000_000));
+            Mover amongFew = started.add(mover("move among 100", few, city, city, NEAR_METRES));
+            Mover amongMany = started.add(mover("move among " + messages, many, sites, city, NEAR_METRES));
+            Mover near = started.add(mover("jump with 500 m", many, sites, globe, NEAR_METRES));
+            Mover far = started.add(mover("jump with 5000 km", many, sites, globe, 5_000_000));
             Load bystander = started.add(Load.open(many, Load.Plan.toOne(1, 1, 1, 100)));
             List<Map<String, Double>> all = new ArrayList<>();
             for (int round = -1; round <= rounds; round++) {
@@ -98,10 +93,10 @@ final class RetainedBenchmark extends Benchmark {
                 result.figure(Measurement.ratio(name + " ÷ none", figure.apply(name), figure.apply(P99 + "no jumps")));
             }
             for (Mover mover : List.of(amongFew, amongMany, near, far)) {
-                result.invariant(mover.name + ": deliveries", mover.expected, mover.received.sum());
+                mover.invariants(result);
             }
             bystander.invariants("bystander", bystanderRounds, result);
-            result.invariant("refused messages", 0, refused.sum());
+            result.invariant("refused messages", 0, refused);
         } catch (IOException | ExecutionException e) {
             throw new MeasurementException("cannot publish or move", e);
         }
@@ -112,21 +107,14 @@ final class RetainedBenchmark extends Benchmark {
         MeasuredBroker edge = started.add(StackFixture.open(StackOptions.of(Map.of()), progress))
                 .edge();
         progress.line("retaining " + 2 * sites.size() + " messages");
-        try (LoadClients clients = LoadClients.of(edge)) {
-            Counts counts = new Counts();
-            LoadClient publisher = clients.connect("publisher", 0, counts);
-            LoadPacketWriter writer = new LoadPacketWriter(1 << 12, /* retains= */ true);
-            for (int i = 0; i < 2 * sites.size(); i++) {
-                String at = sites.get(i / 2).toString();
-                byte[] properties = i % 2 == 0
-                        ? userProperties("location", at)
-                        : userProperties("location", at, "geofence", "AROUND (" + NEAR_METRES + ")");
-                await(clients, publisher::mayPublish);
-                publisher.publish(writer, 1, string((i % 2 == 0 ? "located/" : "fenced/") + i), properties, PAYLOAD);
-            }
-            writer.flush();
-            await(clients, () -> counts.answered.sum() == 2L * sites.size());
-        }
+        refused += Mover.retain(
+                edge,
+                2 * sites.size(),
+                i -> (i % 2 == 0 ? "located/" : "fenced/") + i,
+                i -> i % 2 == 0
+                        ? userProperties("location", sites.get(i / 2).toString())
+                        : userProperties(
+                                "location", sites.get(i / 2).toString(), "geofence", "AROUND (" + NEAR_METRES + ")"));
         return edge;
     }
 
@@ -135,11 +123,11 @@ final class RetainedBenchmark extends Benchmark {
             throws IOException, ExecutionException, MeasurementException, InterruptedException {
         Map<String, Double> millis = new LinkedHashMap<>();
         for (Mover mover : inCity) {
-            millis.put(mover.name, mover.millisPerMove());
+            millis.put(mover.name, mover.millisPerMove(seconds));
         }
         millis.put(P99 + "no jumps", p99(bystander));
         for (Mover jumper : jumpers) {
-            var jumping = new FutureTask<>(jumper::millisPerMove);
+            var jumping = new FutureTask<>(() -> jumper.millisPerMove(seconds));
             new Thread(jumping, "perf-jumper").start();
             millis.put(P99 + jumper.name, p99(bystander));
             millis.put(jumper.name, jumping.get());
@@ -153,84 +141,18 @@ final class RetainedBenchmark extends Benchmark {
         return round.millis(99);
     }
 
-    private static void await(LoadClients clients, BooleanSupplier condition) throws IOException, InterruptedException {
-        if (!clients.await(condition)) {
-            throw new IOException("timed out waiting for a PUBACK or a retained message");
-        }
-    }
-
-    private class Counts implements LoadClient.Listener {
-        final LongAdder received = new LongAdder();
-        final LongAdder answered = new LongAdder();
-
-        @Override
-        public void received(ByteBuffer topic, ByteBuffer properties, ByteBuffer payload, long nanos) {
-            received.increment();
-        }
-
-        @Override
-        public void answered(boolean accepted) {
-            refused.add(accepted ? 0 : 1);
-            answered.increment();
-        }
-    }
-
-    /**
-     * A client that moves around a circular route. It waits for the PUBACK and the messages of a move before it makes
-     * the next. Its session is not persistent, so that writes to Kafka do not hide the cost of the search.
-     */
-    private final class Mover extends Counts implements AutoCloseable {
-        final String name;
-        long expected;
-
-        private final LoadClients clients;
-        private final LoadClient client;
-        private final LoadPacketWriter writer = new LoadPacketWriter(256);
-        private final List<Location> route;
-        private final long[] foundAt;
-        private int moves;
-
-        Mover(String name, MeasuredBroker edge, List<Location> sites, List<Location> route, int metres)
-                throws IOException, InterruptedException {
-            this.name = name;
-            this.route = route;
-            // The first move has no origin, and the last one closes the circle.
-            this.foundAt = IntStream.rangeClosed(0, route.size())
-                    .mapToLong(move -> entered(sites, move, metres) + entered(sites, move, NEAR_METRES))
-                    .toArray();
-            this.clients = LoadClients.of(edge);
-            this.client = clients.connect(name, 0, this);
-            client.subscribe("located/#", 1, "geofence", "AROUND (" + metres + ")");
-            client.subscribe("fenced/#", 1);
-        }
-
-        private long entered(List<Location> sites, int move, int metres) {
-            Circle to = new Circle(route.get(move % route.size()), metres);
-            Circle from = move == 0 ? null : new Circle(route.get(move - 1), metres);
-            return sites.stream()
-                    .filter(site -> to.covers(site) && (from == null || !from.covers(site)))
-                    .count();
-        }
-
-        /** Moves for one round, and returns the mean time of a move. */
-        double millisPerMove() throws IOException, InterruptedException {
-            byte[] topic = string("hereabouts/location");
-            long begin = System.nanoTime();
-            int before = moves;
-            do {
-                byte[] to = route.get(moves % route.size()).toString().getBytes(UTF_8);
-                expected += foundAt[moves == 0 ? 0 : 1 + (moves - 1) % route.size()];
-                moves++;
-                client.publish(writer, 1, topic, userProperties(), to);
-                writer.flush();
-                await(clients, () -> answered.sum() == moves && received.sum() >= expected);
-            } while (System.nanoTime() - begin < Duration.ofSeconds(seconds).toNanos());
-            return (System.nanoTime() - begin) / 1e6 / (moves - before);
-        }
-
-        @Override
-        public void close() {
-            clients.close();
-        }
+    /** Connects a client that subscribes to the messages that are located within some meters, and to all others. */
+    private Mover mover(String name, MeasuredBroker edge, List<Location> sites, List<Location> route, int metres)
+            throws IOException, InterruptedException {
+        Mover mover = new Mover(
+                name,
+                edge,
+                route,
+                Stream.of(metres, NEAR_METRES)
+                        .flatMap(radius -> sites.stream().map(site -> new Circle(site, radius)))
+                        .toList());
+        mover.subscribe("located/#", "geofence", "AROUND (" + metres + ")");
+        mover.subscribe("fenced/#");
+        return mover;
     }
 }

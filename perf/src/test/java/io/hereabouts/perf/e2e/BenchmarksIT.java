@@ -97,6 +97,17 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldDeliverTheAreasThatEachMoveEnters() throws Exception {
+        Result result = Benchmarks.run("e2e areas --areas 10 --seconds 1 --rounds 1");
+
+        assertThat(result.invariants())
+                .filteredOn(each -> each.of().endsWith(": deliveries"))
+                .hasSize(4)
+                .allMatch(each -> each.actual() > 0 && each.actual() == each.expected());
+        assertThat(result.figures()).extracting(Measurement::of).contains("jump among areas ÷ circles");
+    }
+
+    @Test
     void shouldRecordEveryDeliveredMessage() throws Exception {
         Result result = Benchmarks.run("e2e history --vehicles 4" + TINY_LOAD);
 
