@@ -19,7 +19,7 @@ public final class SourceWithoutKafka {
     private final Freshness freshness;
     private final PublishedItems published = new PublishedItems();
     private final MissingItems missing = new MissingItems();
-    private FeedListing listing = new FeedListing(Map.of(), 0, Set.of(), null);
+    private FeedListing listing = new FeedListing(Map.of(), 0, Set.of(), null, null);
     private long polledAt;
 
     public SourceWithoutKafka(String mapping, RuleSet rules) throws Exception {
