@@ -13,7 +13,6 @@ final class ExpectedAlarms {
     private static final int FOR_SECONDS = 300;
 
     private long lastTime;
-    private long lastHeartbeat;
     private long lastUptime;
     private boolean isFast;
 
@@ -71,11 +70,6 @@ final class ExpectedAlarms {
         isBandRaised = isBandRaised ? speed >= 30 : speed > 70;
     }
 
-    /** Applies a live message on that topic filter which has no speed, and so only shows that time has passed. */
-    void onHeartbeat(long time) {
-        lastHeartbeat = Math.max(lastHeartbeat, time);
-    }
-
     /**
      * Checks the alarms in the latest state.
      *
@@ -88,7 +82,7 @@ final class ExpectedAlarms {
         assertThat(raised.contains("fast-" + version)).as("fast in %s", state).isEqualTo(isFast);
         assertThat(raised.contains("band-" + version)).as("band in %s", state).isEqualTo(isBandRaised);
 
-        long reported = (Math.max(lastTime, lastHeartbeat) - fastSinceTime) / 1_000;
+        long reported = (lastTime - fastSinceTime) / 1_000;
         long sure = (lastTime - surelyFastSinceTime) / 1_000;
         if (!isFast || (!mayBeBackdated && reported + uptime - fastSinceUptime < FOR_SECONDS)) {
             assertThat(raised).doesNotContain("long-" + version);

@@ -296,9 +296,7 @@ class TrackerSimulationTest {
         }
         if (position.topic.startsWith("fleet/")) {
             van.heardAt = uptimeSeconds;
-            if (position.speed == NO_SPEED) {
-                van.alarms.onHeartbeat(position.time);
-            } else if (!isDuplicate) {
+            if (position.speed != NO_SPEED && !isDuplicate) {
                 van.alarms.onSpeed(position.speed, position.time, uptimeSeconds);
             }
         }

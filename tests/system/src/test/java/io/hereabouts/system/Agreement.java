@@ -225,9 +225,8 @@ final class Agreement {
                 boolean isShown = TownModel.changes(rule, entity, model.shown(entity)) % 2 == 1;
                 checkAlarm(rule.name(), entity, changes % 2 == 1, isShown, state);
                 int events = events("rule", rule.name(), entity).size();
-                // An event that has been published cannot be taken back, even if a late message disproves it.
-                int disproved = rule.seconds() > 0 ? 2 * model.messagesBetweenLiveOnes(entity) : 0;
-                if (events < changes || events > changes + disproved) {
+                int least = model.events(entity, live -> model.leastChanges(rule, entity, live));
+                if (events < least || events > changes) {
                     compare("events of " + rule.name() + " for " + entity, events, changes);
                 }
             }

@@ -11,12 +11,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
@@ -189,30 +188,28 @@ final class TownModel {
 
     // Alarms
 
-    /**
-     * Counts the messages that belong between two messages of their own buffer which arrived before them, in order.
-     * There are none if each buffer is sent oldest first or newest first, or begins with its newest message.
-     */
-    int messagesBetweenLiveOnes(String entity) {
-        Map<Long, NavigableSet<Long>> liveTimesByArrival = new HashMap<>();
-        int count = 0;
-        for (Map.Entry<Message, Long> arrival : arrivals.entrySet()) {
-            Message message = arrival.getKey();
-            if (message.entity().equals(entity) && !message.replayed()) {
-                NavigableSet<Long> live =
-                        liveTimesByArrival.computeIfAbsent(arrival.getValue(), any -> new TreeSet<>());
-                if (live.higher(message.time()) == null) {
-                    live.add(message.time());
-                } else if (live.lower(message.time()) != null) {
-                    count++;
-                }
-            }
-        }
-        return count;
-    }
-
     /** Returns how often the alarm of an entity has been raised or cleared. If the number is odd, it is raised. */
     static int changes(Town.Alarm rule, String entity, List<Message> messages) {
+        // A replay starts no timer.
+        return changes(rule, entity, messages, (message, next) -> !message.replayed());
+    }
+
+    /**
+     * Returns the number of {@link #changes} that the tracker must at least report. In a buffer, the next message can
+     * arrive before the timer of {@code for} has elapsed, and can then end a condition that has held for long enough.
+     */
+    int leastChanges(Town.Alarm rule, String entity, List<Message> messages) {
+        return changes(
+                rule, entity, messages, (message, next) -> next.map(each -> arrivals.get(each) - arrivals.get(message)
+                                >= Math.min(each.time() - message.time(), rule.seconds() + 1))
+                        .orElse(true));
+    }
+
+    private static int changes(
+            Town.Alarm rule,
+            String entity,
+            List<Message> messages,
+            BiPredicate<Message, Optional<Message>> holdsUntilNext) {
         int changes = 0;
         boolean isInDepot = false;
         boolean holds = false;
@@ -231,8 +228,7 @@ final class TownModel {
                     && value.map(each -> each > Town.THRESHOLD).orElse(holds);
 
             Optional<Message> next = messages.stream().skip(i + 1).findFirst();
-            // A replay starts no timer.
-            long until = !message.replayed()
+            long until = holdsUntilNext.test(message, next)
                     ? next.map(Message::time).orElse(Long.MAX_VALUE)
                     : value.isPresent() ? message.time() : since;
             boolean wasRaised = changes % 2 == 1;

@@ -117,30 +117,6 @@ public final class LiveAlarms {
         }
     }
 
-    /**
-     * Raises the pending alarms whose {@code for} has elapsed before a message, according to the device's own clock.
-     * The messages of a buffer arrive faster than their timers run. Only the alarm's own topic names count, because a
-     * device can upload the buffers of its sensors one after the other. A timer that an outage has held up is left
-     * alone, because the device may send its present value before its buffer.
-     */
-    public void raiseOverdue(Report report) {
-        for (Alarm alarm : alarms.onMessages()) {
-            AlarmRule rule = alarm.rule();
-            AlarmTrack track = alarms.trackOf(alarm);
-            if (!track.getAlarms().isEmpty()) {
-                AlarmTopics topics = AlarmTopics.of(track, report);
-                OpenAlarms open = alarms.open(track, topics.time(), where.now(rule));
-                open.raiseOverdue(
-                        rule,
-                        each -> topics.hasDeviceTime()
-                                && each.getHolders().contains(topics.current())
-                                && report.appendedAt() <= due(rule, each, Uptime.NONE)
-                                && isAtGeofence(each, report.appendedAt(), Uptime.NONE));
-                alarms.update(track, open, track.getGaps());
-            }
-        }
-    }
-
     /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */
     public long nextDue(Uptime uptime) {
         long next = Uptime.NEVER;
@@ -158,12 +134,9 @@ public final class LiveAlarms {
             return Uptime.NEVER;
         }
         long due = uptime.due(pending.getTimerStart(), Math.max(0, rule.forMillis() - pending.getMillis()));
-        return due <= uptime.until() && !isAtGeofence(open, due, uptime) ? Uptime.NEVER : due;
-    }
-
-    /** Returns whether the entity is known to be at the geofence of an alarm, or the alarm has no geofence. */
-    private boolean isAtGeofence(OpenAlarm open, long time, Uptime uptime) {
-        return open.getCollection().equals(OpenAlarms.NONE)
-                || where.live().isAt(open.getCollection(), open.getGeofence(), time, uptime);
+        boolean waits = due <= uptime.until()
+                && !open.getCollection().equals(OpenAlarms.NONE)
+                && !where.live().isAt(open.getCollection(), open.getGeofence(), due, uptime);
+        return waits ? Uptime.NEVER : due;
     }
 }

@@ -229,18 +229,15 @@ final class OpenAlarms {
 
     /** Raises the pending alarms whose timers would have elapsed by now, if their messages had not been late. */
     void raiseOverdue(AlarmRule definition) {
-        raiseOverdue(definition, open -> true);
+        toRecords().forEach(open -> raiseIfOverdue(definition, open));
     }
 
-    void raiseOverdue(AlarmRule definition, Predicate<OpenAlarm> isSelected) {
-        for (OpenAlarm open : toRecords()) {
-            PendingAlarm pending = open.getPending();
-            if (pending != null
-                    && pending.getCondition() == definition.raise().hashCode()
-                    && open.getSince() + definition.forMillis() < occasion.time
-                    && isSelected.test(open)) {
-                raiseByTimer(definition, open, /* notBefore= */ 0);
-            }
+    private void raiseIfOverdue(AlarmRule definition, OpenAlarm open) {
+        PendingAlarm pending = open.getPending();
+        if (pending != null
+                && pending.getCondition() == definition.raise().hashCode()
+                && open.getSince() + definition.forMillis() < occasion.time) {
+            raiseByTimer(definition, open, /* notBefore= */ 0);
         }
     }
 

@@ -60,10 +60,7 @@ final class LiveTimeline {
             return Outcome.DUPLICATE;
         }
 
-        // 2. The message shows how much time has passed on the device, and its payload changes the values.
-        if (report.isForAlarms()) {
-            liveAlarms.raiseOverdue(report);
-        }
+        // 2. The payload changes the values.
         values.store(report);
 
         // 3. The location begins and ends visits to geofences.

@@ -168,51 +168,14 @@ class MixedMessagesTest {
         assertThat(events()).containsExactly("late raised 4", "late cleared 6", "late raised 15", "late cleared 20");
     }
 
-    @Test
-    void shouldRaiseAnAlarmThatHasHeldInABufferThatArrivesOldestFirst() throws Exception {
-        tracker.useRules(WARM.formatted("for: 120"));
-        tracker.pass(ofMinutes(30));
-
-        send(2, "rear", 15);
-        send(6, "rear", 4);
-        send(10, "rear", 15);
-        send(11, "rear", 4);
-
-        assertThat(events()).containsExactly("raised 4", "cleared 6");
-    }
-
-    @Test
-    void shouldWaitForTheBufferThatFollowsThePresentValueAfterAnOutage() throws Exception {
-        tracker.useRules(WARM.formatted("for: 120"));
-        send(1, "rear", 15);
-        tracker.passWithoutEdges(ofMinutes(30));
-
-        send(31, "rear", 4);
-        send(2, "rear", 4);
-
-        assertThat(events()).isEmpty();
-    }
-
-    @Test
-    void shouldNotCountTheTimeInTheBufferOfAnotherSensor() throws Exception {
-        tracker.useRules(WARM.formatted("for: 120"));
-        tracker.pass(ofMinutes(30));
-
-        send(2, "rear", 15);
-        send(20, "front", 4);
-        send(3, "rear", 4);
-
-        assertThat(events()).isEmpty();
-    }
-
     /** The minutes are in the order of arrival, and a negative one has a good value. The alarm has 'for: 270'. */
     @ParameterizedTest
     @CsvSource({
         "10 -13 8, late raised 12;late cleared 13",
         "10 -13 2 8, late raised 6;late cleared 13",
         "10 11 -13 8, late raised 12;late cleared 13",
-        "10 -20 2, raised 14;cleared 20",
-        "10 -20 2 8 15, raised 14;cleared 20",
+        "10 -20 2, late raised 10;late cleared 20",
+        "10 -20 2 8 15, late raised 6;late cleared 20",
         "10 -13 7 -11, ''"
     })
     void shouldRaiseOnceForAnAlarmThatHoldsAcrossTwoGaps(String minutes, String expected) throws Exception {
