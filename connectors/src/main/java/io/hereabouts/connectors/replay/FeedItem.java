@@ -27,7 +27,7 @@ public final class FeedItem {
     private final RetainedKey key;
     private final long fingerprint;
 
-    FeedItem(Derived derived) {
+    FeedItem(Derived derived, boolean isRetained) {
         Metadata read = derived.metadata();
         this.derived = derived;
         this.key = new RetainedKey(
@@ -43,6 +43,10 @@ public final class FeedItem {
             content.putDouble(at.lon())
                     .putDouble(at.lat())
                     .putFloat(read.location().accuracy());
+        }
+        if (!isRetained) {
+            // When a mapping begins to retain, its items must count as changed, because a refresh is not retained.
+            content.putBoolean(false);
         }
         this.fingerprint = content.hash().asLong();
     }

@@ -72,7 +72,7 @@ public record FeedListing(
         for (Derived derived : derivation.publications()) {
             Problem problem = problemOf(derived);
             if (problem == null) {
-                FeedItem item = new FeedItem(derived);
+                FeedItem item = new FeedItem(derived, mapping.retain());
                 items.put(item.key(), item);
             } else {
                 problems.add(problem);

@@ -35,6 +35,8 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
      *
      * @param last null for a new item
      * @param earlierFields the fields that earlier publications of the item may have set
+     * @param isOnlyItem whether the entity has no other item. Otherwise no {@code null} is repeated, because it would
+     *     keep hiding a field of the same name in another item.
      * @param polledAt when the feed has last confirmed the item
      */
     static ItemUpdate of(
@@ -42,6 +44,7 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
             FeedMark mark,
             @Nullable PublishedItem last,
             Collection<String> earlierFields,
+            boolean isOnlyItem,
             long polledAt) {
         long read = item.metadata().time().orElse(polledAt);
         long time = last == null || item.hasOwnTime() ? read : timeAfter(last, mark, read, polledAt);
@@ -49,13 +52,14 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
         int present = fields.size();
         fields.addAll(earlierFields);
         List<String> all = List.copyOf(fields);
+        int remembered = Math.min(all.size(), present + (isOnlyItem ? MAX_REPEATED_NULLS : 0));
         return new ItemUpdate(
                 item,
                 mark,
                 time,
                 Math.max(last == null ? 0 : last.newestRead(), Math.min(read, polledAt)),
                 item.payloadWithNulls(all.subList(present, all.size())),
-                FIELD_LISTS.intern(List.copyOf(all.subList(0, Math.min(all.size(), present + MAX_REPEATED_NULLS)))));
+                FIELD_LISTS.intern(List.copyOf(all.subList(0, remembered))));
     }
 
     /**

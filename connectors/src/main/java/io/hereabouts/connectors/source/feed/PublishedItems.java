@@ -1,6 +1,9 @@
 package io.hereabouts.connectors.source.feed;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -8,7 +11,6 @@ import io.hereabouts.schemas.mqtt.FeedMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,24 +52,26 @@ final class PublishedItems {
     FeedChanges changesTo(FeedListing listing, Freshness freshness, long polledAt, long now) {
         List<ItemUpdate> updates = new ArrayList<>();
         Map<RetainedKey, PublishedItem> removed = new HashMap<>(entries);
-        Set<String> listed = new HashSet<>(listing.badEntities());
+        List<FeedItem> items = listing.items().values().stream()
+                .filter(item -> !hasEnded(item, now))
+                .toList();
+        Multiset<String> listed =
+                HashMultiset.create(Lists.transform(items, item -> item.key().entity()));
         Supplier<List<String>> assumedFields = Suppliers.memoize(() -> fieldsIn(listing));
         int goneBack = 0;
-        for (FeedItem item : listing.items().values()) {
-            if (hasEnded(item, now)) {
-                continue;
-            }
-            listed.add(item.key().entity());
+        for (FeedItem item : items) {
+            boolean isOnlyItem = listed.count(item.key().entity()) == 1;
             PublishedItem last = removed.remove(item.key());
             if (last == null) {
-                updates.add(ItemUpdate.of(item, FeedMark.CHANGE, null, List.of(), polledAt));
+                updates.add(ItemUpdate.of(item, FeedMark.CHANGE, null, List.of(), isOnlyItem, polledAt));
                 continue;
             }
             boolean hasChanged = !Objects.equals(last.fingerprint(), item.fingerprint());
             if (hasChanged || dueAt(item, last, freshness, polledAt, now) <= now) {
-                List<String> earlier = Objects.requireNonNullElseGet(last.fields(), assumedFields);
-                updates.add(
-                        ItemUpdate.of(item, hasChanged ? FeedMark.CHANGE : FeedMark.REFRESH, last, earlier, polledAt));
+                List<String> earlier =
+                        Objects.requireNonNullElseGet(last.fields(), isOnlyItem ? assumedFields : List::of);
+                updates.add(ItemUpdate.of(
+                        item, hasChanged ? FeedMark.CHANGE : FeedMark.REFRESH, last, earlier, isOnlyItem, polledAt));
             }
             goneBack += item.metadata().time().orElse(Long.MAX_VALUE) < last.newestRead() ? 1 : 0;
         }

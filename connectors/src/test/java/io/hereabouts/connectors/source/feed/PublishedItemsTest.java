@@ -156,6 +156,28 @@ class PublishedItemsTest {
     }
 
     @Test
+    void shouldNotKeepHidingAFieldOfAnotherItemOfTheSameEntity() throws Exception {
+        String vans = "{id: 1, route: 7, speed: 30}, {id: 1, route: 8}";
+        for (FeedItem item : listing(vans).items().values()) {
+            published.put(item.key(), JsonMappers.TOLERANT.readValue("{\"fingerprint\": 1}", PublishedItem.class));
+        }
+        assertThat(payloads(poll(vans))).containsExactly("{'load':0,'speed':30}", "{'load':0}");
+
+        vans = "{id: 1, route: 7}, {id: 1, route: 8, speed: 40}";
+        assertThat(payloads(poll(vans))).containsExactly("{'load':0,'speed':null}", "{'load':0,'speed':40}");
+        now += 300_000;
+        assertThat(payloads(poll(vans))).containsExactly("{'load':0}", "{'load':0,'speed':40}");
+    }
+
+    @Test
+    void shouldPublishAnUnchangedItemWhenItsMappingBeginsToRetain() throws Exception {
+        byte[] answer = "{\"t\": 1800000000, \"vans\": [{\"id\": 1, \"load\": 0}]}".getBytes(UTF_8);
+        apply(FeedListing.of(RowMapping.parseForFeed(MAPPING + "retain: false"), answer, now), now);
+
+        assertThat(sent(poll("{id: 1}"))).map(Publication::getRetain).containsExactly(true);
+    }
+
+    @Test
     void shouldRemoveWhatIsNoLongerListedOrHasEndedButKeepABadItem() throws Exception {
         poll("{id: 1}, {id: 2, route: 7}, {id: 3}, {id: 4, end: 1800000010}, {id: 5}, {id: 6}");
         now += 30_000;
