@@ -38,7 +38,7 @@ public record FeedListing(
 
         private final boolean hasList;
 
-        UnusableException(String reason, boolean hasList) {
+        public UnusableException(String reason, boolean hasList) {
             super(reason);
             this.hasList = hasList;
         }

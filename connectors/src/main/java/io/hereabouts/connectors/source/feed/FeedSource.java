@@ -176,7 +176,7 @@ final class FeedSource implements Connector {
         return schedule.afterSuccess();
     }
 
-    private void accept(RowMapping mapping, FeedListing listing, Answer answer, long now) {
+    private void accept(RowMapping mapping, FeedListing listing, Answer answer, long now) throws UnusableException {
         Poll before = last;
         if (answer.whyIncomplete() != null && (before == null || before.answer.whyIncomplete() == null)) {
             LOG.warn(

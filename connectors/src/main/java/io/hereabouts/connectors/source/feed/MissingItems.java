@@ -2,6 +2,7 @@ package io.hereabouts.connectors.source.feed;
 
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
+import io.hereabouts.connectors.replay.FeedListing.UnusableException;
 import io.hereabouts.runtime.fetch.PagedFetch.Answer;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.HashMap;
@@ -22,6 +23,9 @@ import java.util.stream.Collectors;
  * <p>Nothing is stored, so after a restart an item waits for one more poll. Does no I/O. Not thread-safe.
  */
 final class MissingItems {
+
+    /** Incomplete answers with ever new ids would otherwise fill the memory of the source and of all edges. */
+    private static final int MAX_KEPT = 50_000;
 
     /** How much of a feed an answer covers. */
     enum Extent {
@@ -45,14 +49,23 @@ final class MissingItems {
      * poll, also if the server has answered 304.
      *
      * @param now in milliseconds since 1970
+     * @throws UnusableException if the answer is incomplete, and lacks too many published items
      */
-    Set<RetainedKey> onPoll(Set<RetainedKey> published, FeedListing listing, Extent extent, long now) {
+    Set<RetainedKey> onPoll(Set<RetainedKey> published, FeedListing listing, Extent extent, long now)
+            throws UnusableException {
         ends.keySet()
                 .removeIf(key -> !published.contains(key) || listing.items().containsKey(key));
         listing.items().forEach((key, item) -> item.metadata().expires().ifPresent(end -> ends.put(key, end)));
-        return doubtful(published, listing, extent, now).stream()
+        Set<RetainedKey> kept = doubtful(published, listing, extent, now).stream()
                 .filter(key -> ends.getOrDefault(key, Long.MAX_VALUE) > now)
                 .collect(Collectors.toSet());
+        if (extent == Extent.INCOMPLETE && kept.size() > MAX_KEPT) {
+            throw new UnusableException(
+                    "it is incomplete, and lacks more than " + MAX_KEPT
+                            + " published items; ask for a whole answer, or give the mapping 'expires'",
+                    /* hasList= */ true);
+        }
+        return kept;
     }
 
     private Set<RetainedKey> doubtful(Set<RetainedKey> published, FeedListing listing, Extent extent, long now) {

@@ -2,6 +2,7 @@ package io.hereabouts.connectors.source.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RowMapping;
@@ -10,6 +11,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +70,18 @@ class MissingItemsTest {
         }
 
         assertThat(states.build().collect(Collectors.joining(" "))).as(rule).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldRefuseAnIncompleteAnswerOnceTooManyItemsWait() throws Exception {
+        FeedListing empty =
+                FeedListing.of(RowMapping.parseForFeed("{each: payload, to: a, entity: a}"), "[]".getBytes(UTF_8), 0);
+        Set<RetainedKey> published = IntStream.rangeClosed(0, 50_000)
+                .mapToObj(id -> new RetainedKey("a", "a/" + id))
+                .collect(Collectors.toSet());
+
+        assertThatThrownBy(() -> new MissingItems().onPoll(published, empty, Extent.INCOMPLETE, 0))
+                .hasMessageContaining("lacks more than 50000 published items");
     }
 
     @Test

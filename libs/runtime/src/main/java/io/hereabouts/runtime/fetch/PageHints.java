@@ -172,7 +172,10 @@ final class PageHints {
                 json.skipChildren();
             }
         }
-        items = Math.max(items, objects);
+        // Another empty array, such as "errors", may stand beside a list that is nested deeper.
+        if (objects > 0 || name.equals("features") || name.equals("results")) {
+            items = Math.max(items, objects);
+        }
     }
 
     /** Returns the URL of the next page, which may be relative. */

@@ -232,6 +232,13 @@ class HttpResourceTest {
                 .hasMessage("after page 1, the server has answered with status 503");
     }
 
+    @Test
+    void shouldNotTakeAnEmptyArrayBesideANestedListForThatList() throws Exception {
+        HttpHandler server = json(query -> "{'total_count': 1, 'errors': [], 'data': {'items': [{}]}}");
+
+        assertThat(fetch(withKey(serve(server))).whyIncomplete()).isNull();
+    }
+
     private static HttpHandler withLaterStatus(int status, HttpHandler firstPage) {
         return exchange -> {
             if (exchange.getRequestURI().getQuery().contains("&")) {
