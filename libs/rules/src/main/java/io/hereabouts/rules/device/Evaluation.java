@@ -57,8 +57,13 @@ final class Evaluation {
     private @Nullable JsonNode text;
     private @Nullable MissingValueException undecodable;
 
-    Evaluation(MappingInput input, List<String> levels, PayloadFormat format, MappingLimits limits, int addedBytes) {
-        this.budget = new DeviceExpression.Budget(limits.steps());
+    Evaluation(
+            MappingInput input,
+            List<String> levels,
+            PayloadFormat format,
+            DeviceExpression.Budget budget,
+            int addedBytes) {
+        this.budget = budget;
         this.input = input;
         this.levels = levels;
         this.format = format;

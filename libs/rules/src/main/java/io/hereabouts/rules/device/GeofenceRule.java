@@ -41,11 +41,14 @@ final class GeofenceRule implements Scope.Text {
     private static final int STEPS_PER_CHARACTER = 20;
     private static final int CACHE_ENTRY_CHARACTERS = 200;
 
+    /** The text of a geofence, or else the reason why a geometry has none. */
+    private record Computed(String text, boolean isValid) {}
+
     private final RuleValue geometry;
     private final @Nullable RuleValue distance;
 
     /** The geofences by a hash of their geometry and distance, because a feed lists the same areas in each answer. */
-    private final Cache<HashCode, String> cache;
+    private final Cache<HashCode, Computed> cache;
 
     private GeofenceRule(RuleValue geometry, @Nullable RuleValue distance, MappingLimits limits) {
         this.geometry = geometry;
@@ -53,7 +56,7 @@ final class GeofenceRule implements Scope.Text {
         this.cache = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(limits.cachedBytes())
-                .weigher((HashCode key, String text) -> CACHE_ENTRY_CHARACTERS + text.length())
+                .weigher((HashCode key, Computed value) -> CACHE_ENTRY_CHARACTERS + value.text.length())
                 .build();
     }
 
@@ -85,16 +88,23 @@ final class GeofenceRule implements Scope.Text {
                 .putDouble(metres)
                 .putBytes(new WKBWriter().write(shape))
                 .hash();
-        String text = cache.getIfPresent(key);
-        if (text == null) {
+        Computed computed = cache.getIfPresent(key);
+        if (computed == null) {
             try {
-                text = geofence(shape, metres, budgetOf(evaluation));
+                computed = new Computed(geofence(shape, metres, budgetOf(evaluation)), /* isValid= */ true);
             } catch (IllegalArgumentException | TopologyException e) {
-                throw new MissingValueException(geometry + ": " + e.getMessage());
+                computed = new Computed(geometry + ": " + e.getMessage(), /* isValid= */ false);
             }
-            cache.put(key, text);
+            // A geometry that is too complex must not use up the budget of each answer. If the budget has run out,
+            // the geometry is not to blame.
+            if (computed.isValid || !evaluation.budget.isExhausted()) {
+                cache.put(key, computed);
+            }
         }
-        return text;
+        if (!computed.isValid) {
+            throw new MissingValueException(computed.text);
+        }
+        return computed.text;
     }
 
     private static WorkBudget budgetOf(Evaluation evaluation) {

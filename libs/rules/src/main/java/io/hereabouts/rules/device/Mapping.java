@@ -233,7 +233,7 @@ public final class Mapping {
 
     /** Reads the metadata of a whole input. */
     Metadata metadata(MappingInput input, List<String> levels) {
-        return metadata(new Evaluation(input, levels, format, limits, 0));
+        return metadata(new Evaluation(input, levels, format, newBudget(), 0));
     }
 
     private Metadata metadata(Evaluation evaluation) {
@@ -304,14 +304,15 @@ public final class Mapping {
         return derive(input, List.of(), 0, limits.items());
     }
 
-    /** Makes the publications of the pages of one input. The limits on items and bytes hold for all pages together. */
+    /** Makes the publications of the pages of one input. All pages share the limits on items, bytes and work. */
     public Derivation derive(List<? extends MappingInput> pages) {
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
         String areaAsPoint = null;
         long bytes = 0;
+        DeviceExpression.Budget budget = newBudget();
         for (MappingInput page : pages) {
-            Derivation derived = derive(page);
+            Derivation derived = derive(new Evaluation(page, List.of(), format, budget, 0), limits.items());
             if (pages.size() == 1) {
                 return derived;
             }
@@ -332,7 +333,14 @@ public final class Mapping {
     }
 
     Derivation derive(MappingInput input, List<String> levels, int addedBytes, int maxItems) {
-        Evaluation evaluation = new Evaluation(input, levels, format, limits, addedBytes);
+        return derive(new Evaluation(input, levels, format, newBudget(), addedBytes), maxItems);
+    }
+
+    private DeviceExpression.Budget newBudget() {
+        return new DeviceExpression.Budget(limits.steps());
+    }
+
+    private Derivation derive(Evaluation evaluation, int maxItems) {
         List<Derived> publications = new ArrayList<>();
         List<Problem> problems = new ArrayList<>(0);
         if (each == null) {
@@ -485,7 +493,7 @@ public final class Mapping {
      * topic name or the entity of the derived publications depends on the payload.
      */
     Derivation clear(MappingInput input, List<String> levels) {
-        Evaluation evaluation = new Evaluation(input, levels, format, limits, 0);
+        Evaluation evaluation = new Evaluation(input, levels, format, newBudget(), 0);
         try {
             TopicName topic = topicName(Objects.requireNonNull(to).of(evaluation));
             EntityId id = entity == null ? null : entityId(entity.of(evaluation));
