@@ -39,11 +39,14 @@ final class Removals {
      * an older message, which would otherwise reappear in past states. Returns false if there was none to delete.
      */
     static boolean deleteEarly(Sql sql, Instant before) throws SQLException {
-        Instant end =
-                sql
-                        .list(new Select("coalesce(first_arrived, first_time)", "segments"), row -> sql.time(row, 1))
-                        .stream()
-                        .reduce(before, Comparators::min);
+        Instant end = sql
+                .list(
+                        new Select(
+                                "CASE WHEN kind IN ('FEED', 'FEED_DUPLICATES') THEN first_arrived ELSE first_time END",
+                                "segments"),
+                        row -> sql.time(row, 1))
+                .stream()
+                .reduce(before, Comparators::min);
         return EventTables.delete(sql, "removals", "arrived < ?", end);
     }
 
