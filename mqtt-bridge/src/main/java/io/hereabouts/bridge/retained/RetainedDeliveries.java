@@ -10,6 +10,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -190,7 +191,8 @@ final class RetainedDeliveries {
     /** Records a live delivery to the neighborhoods with these handles. */
     public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
         // A message without RETAIN is recorded too, because an older retained message must not be sent after it.
-        if (publication.getRetain() || !table.isEmpty()) {
+        // The refresh of a feed's item is not, because subscribers do not get it.
+        if (publication.getRetain() || (!table.isEmpty() && FeedMark.of(publication) != FeedMark.REFRESH)) {
             live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++liveCount);
         }
     }

@@ -24,6 +24,7 @@ import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.subscription.Constraint;
@@ -171,6 +172,21 @@ class RetainedDeliveriesTest {
         handOut(retained, Set.of(s), Map.of());
         assertThat(link.publishes()).isEmpty();
         handOut(kept("a", "e", 12), Set.of(s), Map.of());
+        assertThat(link.publishes()).hasSize(1);
+    }
+
+    @Test
+    void shouldDeliverARetainedItemAfterItsRefreshWhichNobodyReceives() {
+        Subscription s = subscribe(subscription("s", HERE, 1, 0));
+        Publication refresh = Publication.newBuilder(RetainedRecord.publication("a", "11", null))
+                .setEdge("")
+                .setRetain(false)
+                .setUserProperties(List.of(FeedMark.REFRESH.toProperty()))
+                .build();
+        deliveries.live("e", refresh, at(11), List.of(HERE.handle()));
+
+        handOut(retained, Set.of(s), Map.of());
+
         assertThat(link.publishes()).hasSize(1);
     }
 
