@@ -502,6 +502,8 @@ class FeedSourceIT {
         assertThat(List.of(http.status("/health/ready"), http.status("/health/live")))
                 .containsExactly(503, 200);
         assertThat(http.metrics()).containsEntry("hereabouts_source_feed_up", 0.0);
+        server.fail(Fault.SERVER_ERROR);
+        eventually(() -> assertThat(source.output()).containsPattern("now fails for another reason: .*500"));
         server.serve(scooters("a", 1));
 
         eventually(

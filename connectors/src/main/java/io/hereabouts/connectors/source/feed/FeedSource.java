@@ -29,6 +29,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,7 @@ final class FeedSource implements Connector {
     private volatile @Nullable String feedProblem = "waiting for the first answer";
     private volatile @Nullable String kafkaProblem = "publishing the first answer";
     private boolean isReported;
+    private boolean isFailing;
     private boolean hasWarnedOfAreas;
     private List<String> ruleWarnings = List.of();
 
@@ -172,6 +174,7 @@ final class FeedSource implements Connector {
             return fail("no ready rule fits the answer", Duration.ZERO);
         }
         feedProblem = null;
+        isFailing = false;
         isReported = false;
         return schedule.afterSuccess();
     }
@@ -198,6 +201,10 @@ final class FeedSource implements Connector {
     }
 
     private Duration fail(@Nullable String problem, Duration retryAfter) {
+        if (isFailing && !Objects.equals(problem, feedProblem)) {
+            LOG.warn("The feed at {} now fails for another reason: {}", config.feed(), problem);
+        }
+        isFailing = true;
         feedProblem = String.valueOf(problem);
         failedPolls.increment();
         return schedule.afterFailure(retryAfter);
@@ -231,6 +238,9 @@ final class FeedSource implements Connector {
 
     private void report(Poll poll, FeedChanges changes) {
         FeedListing listing = poll.listing;
+        long expired = listing.items().values().stream()
+                .filter(item -> PublishedItems.hasEnded(item, poll.time))
+                .count();
         isReported = true;
         bad.increment(listing.bad());
         polls.increment();
@@ -241,6 +251,7 @@ final class FeedSource implements Connector {
                         + (listing.firstProblem() == null ? "" : " (" + listing.firstProblem() + ")")
                         + (changes.goneBack() == 0 ? "" : ", time gone back " + changes.goneBack())
                         + ", without position " + listing.countWithoutPosition()
+                        + (expired == 0 ? "" : ", expired " + expired)
                         + (poll.kept.isEmpty() ? "" : ", missing but kept " + poll.kept.size())
                         + (poll.answer.whyIncomplete() == null ? "" : "; the answer is incomplete")
                         + schedule.longerTtl()

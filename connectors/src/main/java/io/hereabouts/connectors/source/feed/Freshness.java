@@ -1,11 +1,14 @@
 package io.hereabouts.connectors.source.feed;
 
+import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.event.AggregateRule;
+import io.hereabouts.rules.event.SilenceRule;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** How often a source must refresh its unchanged items, so that no stored rule finds them silent or too old. */
 record Freshness(List<Limit> limits) {
@@ -20,27 +23,34 @@ record Freshness(List<Limit> limits) {
      *
      * @param key the place of that time in the rules, such as {@code silence.quiet.after}
      */
-    record Limit(String key, TopicFilter topic, long millis) {}
+    record Limit(String key, TopicFilter topic, long millis) {
+
+        /** The tracker ignores a message with a geofence. */
+        boolean appliesTo(FeedItem item) {
+            return item.metadata().geofence() == null
+                    && topic.matches(item.key().topic());
+        }
+    }
 
     static Freshness of(RuleSet rules) {
-        return new Freshness(Stream.concat(
-                        rules.silenceRules().stream()
-                                .map(rule -> new Limit(
-                                        "silence." + rule.name() + ".after", rule.topic(), rule.afterMillis())),
-                        rules.aggregates().stream()
-                                .map(rule -> new Limit(
-                                        "aggregates." + rule.name() + ".max-age", rule.topic(), rule.maxAgeMillis())))
-                .toList());
+        List<Limit> limits = new ArrayList<>();
+        for (SilenceRule rule : rules.silenceRules()) {
+            limits.add(new Limit("silence." + rule.name() + ".after", rule.topic(), rule.afterMillis()));
+        }
+        for (AggregateRule rule : rules.aggregates()) {
+            limits.add(new Limit("aggregates." + rule.name() + ".max-age", rule.topic(), rule.maxAgeMillis()));
+        }
+        return new Freshness(limits);
     }
 
     /**
      * Returns the milliseconds after which an item is due for a refresh. That is half of the shortest limit, so that
      * the other half is left for a slow or failed poll.
      */
-    long periodOf(String topic) {
+    long periodOf(FeedItem item) {
         long period = MAX_PERIOD.toMillis();
         for (Limit limit : limits) {
-            if (limit.millis / 2 < period && limit.topic.matches(topic)) {
+            if (limit.millis / 2 < period && limit.appliesTo(item)) {
                 period = limit.millis / 2;
             }
         }
@@ -51,7 +61,7 @@ record Freshness(List<Limit> limits) {
     List<String> warnings(FeedListing listing, Duration interval) {
         return limits.stream()
                 .filter(limit -> limit.millis <= interval.toMillis())
-                .filter(limit -> listing.items().keySet().stream().anyMatch(key -> limit.topic.matches(key.topic())))
+                .filter(limit -> listing.items().values().stream().anyMatch(limit::appliesTo))
                 .map(limit -> "The source polls only every " + interval.toSeconds() + " s, which is too seldom for "
                         + limit.key + " of " + limit.millis / 1_000 + " s in the rules. Raise that time, or lower"
                         + " --every unless the feed's ttl sets the interval")

@@ -115,7 +115,6 @@ final class PublishedItems {
             return now;
         }
         boolean isRenewable = !item.hasOwnTime() && last.time() < Math.min(polledAt, now);
-        return (isRenewable ? last.time() : last.publishedAt())
-                + freshness.periodOf(item.key().topic());
+        return (isRenewable ? last.time() : last.publishedAt()) + freshness.periodOf(item);
     }
 }

@@ -116,6 +116,11 @@ class PublishedItemsTest {
         assertThat(freshness.warnings(listing("{id: 1}"), Duration.ofSeconds(120)))
                 .singleElement(STRING)
                 .contains("every 120 s", "silence.a.after of 120 s");
+        FeedListing warnings = FeedListing.of(
+                RowMapping.parseForFeed("{each: payload, to: a, entity: a, geofence: 'CIRCLE (8 49, 100)'}"),
+                "[{\"id\": 1}]".getBytes(UTF_8),
+                now);
+        assertThat(freshness.warnings(warnings, Duration.ofSeconds(120))).isEmpty();
     }
 
     @Test
