@@ -55,7 +55,10 @@ final class FeedAgreement {
     void checkPast() throws Exception {
         assertThat(past).isNotEmpty();
         for (Map.Entry<Instant, Map<String, Item>> then : past.entrySet()) {
-            checkState(Map.of("at", then.getKey().toString()), then.getValue(), then.getKey().getEpochSecond());
+            checkState(
+                    Map.of("at", then.getKey().toString()),
+                    then.getValue(),
+                    then.getKey().getEpochSecond());
         }
     }
 
@@ -112,7 +115,8 @@ final class FeedAgreement {
             parameters.putAll(search.getKey());
             parameters.put("prefix", feed.kind + "/");
             Map<String, String> found = new TreeMap<>();
-            api.state(parameters).forEach(feature -> found.put(feature.path("id").asText(), describe(feature)));
+            api.state(parameters)
+                    .forEach(feature -> found.put(feature.path("id").asText(), describe(feature)));
             assertThat(found)
                     .as("the state with " + parameters)
                     .isEqualTo(Maps.transformValues(Maps.filterValues(items, search.getValue()::test), this::describe));
@@ -127,7 +131,9 @@ final class FeedAgreement {
                         feature.at("/geometry/coordinates/0").asDouble(),
                         feed.hasOwnTimes() ? properties.path("eventTime").asText() : "",
                         fields,
-                        properties.path("alarms").findValuesAsText("rule").stream().sorted().toList(),
+                        properties.path("alarms").findValuesAsText("rule").stream()
+                                .sorted()
+                                .toList(),
                         properties.path("silent").size())
                 .toString();
     }

@@ -1,10 +1,9 @@
 package io.hereabouts.console.state;
 
-import java.util.HashMap;
-import io.hereabouts.history.HistoryQueries;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
@@ -15,6 +14,7 @@ import io.hereabouts.security.Permission;
 import io.hereabouts.world.WorldModel;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +49,7 @@ public final class StateWithoutKafka {
     /** Returns the features that {@code /api/state} has for these parameters. */
     public JsonNode search(Map<String, String> parameters, Instant now) throws Exception {
         ArrayNode features = Request.JSON.createArrayNode();
-        parser(parameters)
-                .parse(null, now)
-                .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
+        parser(parameters).parse(null, now).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
         return features;
     }
 

@@ -1,10 +1,10 @@
 package io.hereabouts.connectors.source.feed;
 
-import io.hereabouts.rules.RuleSet;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.feed.MissingItems.Extent;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
