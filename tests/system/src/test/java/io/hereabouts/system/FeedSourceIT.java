@@ -203,7 +203,7 @@ class FeedSourceIT {
                 aggregates: {roads: {collection: town, topic: 'roads/#', max-age: 12, every: 0}}
                 alarms:
                   closed: {topic: 'roads/#', raise: payload.closed}
-                  few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < 2, for: 2}
+                  few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < payload.members}
                 silence: {quiet: {topic: 'roads/#', after: 12}}
                 """,
                 List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
