@@ -201,9 +201,7 @@ class FeedSourceIT {
                 """
                 collections: {town: {geofences: {stages: [{categories: [town]}]}, detect: cross}}
                 aggregates: {roads: {collection: town, topic: 'roads/#', max-age: 12, every: 0}}
-                alarms:
-                  closed: {topic: 'roads/#', raise: payload.closed}
-                  few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < payload.members}
+                alarms: {closed: {topic: 'roads/#', raise: payload.closed}}
                 silence: {quiet: {topic: 'roads/#', after: 12}}
                 """,
                 List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
