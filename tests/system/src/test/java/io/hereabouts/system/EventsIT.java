@@ -250,7 +250,6 @@ class EventsIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportTheExitOfAnEntityThatTheTrackerHasExpired(@TempDir Path directory) throws Exception {
         try (Cluster cluster = new Cluster(directory, 1)) {
             // The tracker's clock runs only while an edge advertises its HTTP server.
