@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
  * counts. Immutable.
  *
  * @param bad the number of items that the mapping has refused
- * @param badEntities the entities of the refused items, as far as they are known, and those of {@link #keeping}
+ * @param keptEntities the entities whose published items remain although the listing lacks them: those of the refused
+ *     items, as far as they are known, and those given to {@link #keeping}
  * @param firstProblem why the first item was refused; null if there is none
  * @param areaAsPoint see {@link Derivation#areaAsPoint}
  */
 public record FeedListing(
         Map<RetainedKey, FeedItem> items,
         int bad,
-        Set<String> badEntities,
+        Set<String> keptEntities,
         @Nullable String firstProblem,
         @Nullable String areaAsPoint) {
 
@@ -100,7 +101,7 @@ public record FeedListing(
 
     /** Returns a listing that leaves the unlisted items of further entities as they are, like those of bad items. */
     public FeedListing keeping(Set<String> entities) {
-        return new FeedListing(items, bad, Sets.union(badEntities, entities), firstProblem, areaAsPoint);
+        return new FeedListing(items, bad, Sets.union(keptEntities, entities), firstProblem, areaAsPoint);
     }
 
     /** Counts the items that have neither a location nor a geofence. */

@@ -201,7 +201,9 @@ class FeedSourceIT {
                 """
                 collections: {town: {geofences: {stages: [{categories: [town]}]}, detect: cross}}
                 aggregates: {roads: {collection: town, topic: 'roads/#', max-age: 12, every: 0}}
-                alarms: {closed: {topic: 'roads/#', raise: payload.closed}}
+                alarms:
+                  closed: {topic: 'roads/#', raise: payload.closed}
+                  few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < payload.members}
                 silence: {quiet: {topic: 'roads/#', after: 12}}
                 """,
                 List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
@@ -211,7 +213,7 @@ class FeedSourceIT {
                 directory.resolve("roads.yaml"),
                 "{each: /roads, to: 'roads/{item.id}', entity: 'road/{item.id}', time: payload.updated,"
                         + " location: {lon: item.x, lat: item.y}}");
-        String roads = "{\"updated\": " + Instant.now().getEpochSecond()
+        String roads = "{\"updated\": " + (Instant.now().getEpochSecond() - 60)
                 + ", \"roads\": [{\"id\":1,\"x\":8.6,\"y\":49.4%s}, {\"id\":2,\"x\":8.7,\"y\":49.4}]}";
         server.serve(roads.formatted(",\"closed\":true").getBytes(UTF_8));
         source("test", "--mapping", mapping).awaitReady();
@@ -464,6 +466,30 @@ class FeedSourceIT {
         eventually(isEverybodyTold);
         assertThat(total("changed")).isEqualTo(feed.size());
         assertThat(source.output()).doesNotContain("geofence:");
+    }
+
+    @Test
+    void shouldEndAWarningForThoseWhomItsAreaHasLeft() throws Exception {
+        int port = cluster.startStack(List.of()).mqttPort();
+        MqttTestClient west = resident(port, "west", new Location(8.1, 49.5));
+        MqttTestClient east = resident(port, "east", new Location(8.9, 49.5));
+        Path mapping = Files.writeString(
+                directory.resolve("floods.yaml"),
+                "{each: payload, to: warnings/flood, entity: flood/1, fields: {level: item.level},"
+                        + " geofence: {geometry: item.area, distance: 5000}}");
+        String floods =
+                "[{\"level\": %d, \"area\": {\"type\": \"LineString\", \"coordinates\": [[%s, 49.5], [9, 49.5]]}}]";
+        server.serve(floods.formatted(2, 8).getBytes(UTF_8));
+        source("test", "--mapping", mapping).awaitReady();
+
+        server.serve(floods.formatted(1, 8.5).getBytes(UTF_8));
+        eventually(() -> assertThat(east.payloads()).hasSize(2));
+        MqttTestClient late = resident(port, "late", new Location(8.9, 49.5));
+        eventually(() -> assertThat(late.payloads()).containsExactly("{\"level\":1}"));
+        server.serve("[]".getBytes(UTF_8));
+
+        eventually(() -> assertThat(east.payloads()).containsExactly("{\"level\":2}", "{\"level\":1}", ""));
+        assertThat(west.payloads()).containsExactly("{\"level\":2}", "");
     }
 
     private MqttTestClient resident(int port, String id, Location at) {

@@ -41,10 +41,21 @@ record FeedChanges(
                 .toList();
     }
 
-    /** Returns what must be stored before the {@link #publications} are sent. */
-    Map<RetainedKey, @Nullable PublishedItem> inDoubt(long now) {
+    /** Returns what must be stored before the {@link #endings} are sent. The entries keep their earlier places. */
+    Map<RetainedKey, @Nullable PublishedItem> inDoubtBeforeEndings() {
         Map<RetainedKey, @Nullable PublishedItem> entries = new HashMap<>();
         removed.forEach((key, last) -> entries.put(key, last.inDoubt()));
+        for (ItemUpdate update : updates) {
+            if (update.last() != null && update.mayVacateArea()) {
+                entries.put(update.item().key(), update.last().inDoubt());
+            }
+        }
+        return entries;
+    }
+
+    /** Returns what must be stored before the {@link #publications} are sent. */
+    Map<RetainedKey, @Nullable PublishedItem> inDoubtBeforePublications(long now) {
+        Map<RetainedKey, @Nullable PublishedItem> entries = new HashMap<>();
         for (ItemUpdate update : updates) {
             if (update.mark() == FeedMark.CHANGE) {
                 entries.put(
@@ -63,13 +74,17 @@ record FeedChanges(
         return entries;
     }
 
-    /** Returns the publications in order. Removals come first, so that new ids fit into the tracker's limits. */
-    List<Mapped> publications(RowMapping mapping, UserPropertyNames names, long now) {
+    /**
+     * Returns the messages that end items, values, or a warning in a part of its area. They must be stored before the
+     * {@link #publications} are sent, so that new ids fit into the tracker's limits, and so that no past state has an
+     * item beside its successor.
+     */
+    List<Mapped> endings(RowMapping mapping) {
         List<Mapped> publications = new ArrayList<>();
         removed.forEach((key, last) -> {
             EntityId entity = EntityId.of(key.entity());
             if (mapping.retain()) {
-                publications.add(new Mapped(entity, clearing(key, last), /* isNoFix= */ true));
+                publications.add(new Mapped(entity, clearing(key, last).build(), /* isNoFix= */ true));
             }
             // The latest state has no values of a message with a geofence.
             if (!forgotten.contains(key.entity()) && last.fields() != null && last.geofence() == null) {
@@ -81,32 +96,57 @@ record FeedChanges(
             Publication forget = command(TrackerTopics.FORGET, "").build();
             publications.add(new Mapped(EntityId.of(entity), forget, /* isNoFix= */ false));
         }
-        for (ItemUpdate each : updates) {
-            publications.add(each.item().publication(mapping, each.mark(), each.time(), each.payload(), names, now));
-        }
+        updates.forEach(update -> addEndings(update, mapping, publications));
         return publications;
     }
 
+    private static void addEndings(ItemUpdate update, RowMapping mapping, List<Mapped> endings) {
+        PublishedItem last = update.last();
+        if (last == null) {
+            return;
+        }
+        RetainedKey key = update.item().key();
+        List<Publication> publications = new ArrayList<>();
+        for (String vacated : mapping.retain() ? update.vacatedGeofences() : List.<String>of()) {
+            // The item stays retained for the subscribers in its new area.
+            publications.add(
+                    clearing(key, last).setGeofence(vacated).setRetain(false).build());
+        }
+        if (!update.outdatedFields().isEmpty() && last.geofence() == null) {
+            // A tracker merges the fields of a late message, unless a newer message has removed them.
+            publications.add(lossOfFields(key, update.outdatedFields(), last.newestRead()));
+        }
+        publications.forEach(each -> endings.add(new Mapped(EntityId.of(key.entity()), each, /* isNoFix= */ true)));
+    }
+
+    /** Returns the publications of the items that are new, have changed, or are due for a refresh. */
+    List<Mapped> publications(RowMapping mapping, UserPropertyNames names, long now) {
+        return updates.stream()
+                .map(each -> each.item().publication(mapping, each.mark(), each.time(), each.payload(), names, now))
+                .toList();
+    }
+
     /** Returns the empty publication that clears a retained item, with the item's last place and content. */
-    private static Publication clearing(RetainedKey key, PublishedItem last) {
+    private static Publication.Builder clearing(RetainedKey key, PublishedItem last) {
         Publication.Builder clearing = command(key.topic(), "")
                 .setRetain(true)
                 .setUserProperties(last.content().addTo(List.of()));
-        if (last.lon() != null && last.lat() != null) {
+        Location at = last.location();
+        if (at != null) {
             // The location is no fix, because the item is no longer there.
-            clearing.setLocation(new ReportedLocation(new Location(last.lon(), last.lat()))
+            clearing.setLocation(new ReportedLocation(at)
                     .dated(OptionalLong.of(ReportedLocation.NOT_MEASURED))
                     .toRecord(/* shown= */ false));
         }
         if (last.geofence() != null) {
             clearing.setGeofence(last.geofence());
         }
-        return clearing.build();
+        return clearing;
     }
 
     /**
-     * Returns the publication that removes the values of an item whose entity has other items, as a bus does when its
-     * topic name changes with its route. It has the time of these values, so that it hides no newer ones.
+     * Returns the publication that removes values of an item while its entity remains, as when the topic name of a bus
+     * changes with its route. It hides no values that are newer than the given time.
      */
     private static Publication lossOfFields(RetainedKey key, List<String> fields, long time) {
         ObjectNode nulls = JsonMappers.PLAIN.createObjectNode();

@@ -173,16 +173,11 @@ final class FeedWriter implements AutoCloseable {
 
     private void write(FeedChanges changes, RowMapping mapping, long now)
             throws SinkFailedException, IOException, ExecutionException, InterruptedException {
-        Map<RetainedKey, @Nullable PublishedItem> inDoubt = changes.inDoubt(now);
         Map<RetainedKey, @Nullable PublishedItem> done = changes.done(mapping, now);
         if (!done.isEmpty()) {
-            inDoubt.forEach(published::put);
-            store(inDoubt);
-            List<RecordMapper.Mapped> all = changes.publications(mapping, names, now);
-            int removals = all.size() - changes.updates().size();
-            // Kafka orders only within a partition, and no past state may have an item beside its successor.
-            publish(all.subList(0, removals));
-            publish(all.subList(removals, all.size()));
+            // Kafka orders only within a partition, so the endings are acknowledged before anything else is sent.
+            publish(changes.inDoubtBeforeEndings(), changes.endings(mapping));
+            publish(changes.inDoubtBeforePublications(now), changes.publications(mapping, names, now));
             store(done);
             done.forEach(published::put);
         }
@@ -234,7 +229,10 @@ final class FeedWriter implements AutoCloseable {
         return producer.send(new ProducerRecord<>(topic, 0, key.getBytes(StandardCharsets.UTF_8), value));
     }
 
-    private void publish(List<RecordMapper.Mapped> publications) throws SinkFailedException, InterruptedException {
+    private void publish(Map<RetainedKey, @Nullable PublishedItem> inDoubt, List<RecordMapper.Mapped> publications)
+            throws SinkFailedException, IOException, ExecutionException, InterruptedException {
+        inDoubt.forEach(published::put);
+        store(inDoubt);
         if (sink == null) {
             sink = sinks.openUnchecked();
         }

@@ -5,6 +5,7 @@ import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.AggregateRule;
+import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +23,9 @@ record Freshness(List<Limit> limits) {
      * The time for which a rule counts a publication on some topic names.
      *
      * @param key the place of that time in the rules, such as {@code silence.quiet.after}
+     * @param ofMembers the topic names that make an entity a member of an aggregate; otherwise equal to {@code topic}
      */
-    record Limit(String key, TopicFilter topic, long millis) {
+    record Limit(String key, TopicFilter topic, TopicFilter ofMembers, long millis) {
 
         /** The tracker ignores a message with a geofence. */
         boolean appliesTo(FeedItem item) {
@@ -35,10 +37,16 @@ record Freshness(List<Limit> limits) {
     static Freshness of(RuleSet rules) {
         List<Limit> limits = new ArrayList<>();
         for (SilenceRule rule : rules.silenceRules()) {
-            limits.add(new Limit("silence." + rule.name() + ".after", rule.topic(), rule.afterMillis()));
+            limits.add(new Limit("silence." + rule.name() + ".after", rule.topic(), rule.topic(), rule.afterMillis()));
         }
         for (AggregateRule rule : rules.aggregates()) {
-            limits.add(new Limit("aggregates." + rule.name() + ".max-age", rule.topic(), rule.maxAgeMillis()));
+            TopicFilter ofMembers = rules.collections().stream()
+                    .filter(collection -> collection.name().equals(rule.collection()))
+                    .map(CollectionRule::topic)
+                    .findAny()
+                    .orElse(rule.topic());
+            limits.add(
+                    new Limit("aggregates." + rule.name() + ".max-age", rule.topic(), ofMembers, rule.maxAgeMillis()));
         }
         return new Freshness(limits);
     }
@@ -57,11 +65,17 @@ record Freshness(List<Limit> limits) {
         return period;
     }
 
-    /** Returns a warning for each rule that applies to a listed item, and whose limit the polls cannot meet. */
+    /**
+     * Returns a warning for each rule that applies to a listed item, and whose limit the polls cannot meet. An item
+     * outside the topic filter of an aggregate's collection causes no warning. It is still refreshed for that aggregate,
+     * because another publisher can make its entity a member.
+     */
     List<String> warnings(FeedListing listing, Duration interval) {
         return limits.stream()
                 .filter(limit -> limit.millis <= interval.toMillis())
-                .filter(limit -> listing.items().values().stream().anyMatch(limit::appliesTo))
+                .filter(limit -> listing.items().values().stream()
+                        .anyMatch(item -> limit.appliesTo(item)
+                                && limit.ofMembers.matches(item.key().topic())))
                 .map(limit -> "The source polls only every " + interval.toSeconds() + " s, which is too seldom for "
                         + limit.key + " of " + limit.millis / 1_000 + " s in the rules. Raise that time, or lower"
                         + " --every unless the feed's ttl sets the interval")

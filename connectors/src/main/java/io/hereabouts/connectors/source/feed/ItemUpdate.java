@@ -1,25 +1,44 @@
 package io.hereabouts.connectors.source.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.hereabouts.connectors.replay.FeedItem;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.device.Mapping;
+import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.TopologyException;
 
 /**
  * The next publication of a listed item. Times are milliseconds since 1970.
  *
+ * @param last the previous publication; null for a new item
  * @param time the event time
  * @param payload the item's JSON, with {@code null} for each field that the item has lost
  * @param fields the fields that the item has, followed by those that it has lost
+ * @param outdatedFields the fields that only this outdated version of the item has
  */
-record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, String payload, List<String> fields) {
+record ItemUpdate(
+        FeedItem item,
+        @Nullable PublishedItem last,
+        FeedMark mark,
+        long time,
+        long newestRead,
+        String payload,
+        List<String> fields,
+        List<String> outdatedFields) {
 
     /**
      * The number of lost fields for which later publications repeat {@code null}. One {@code null} is not enough,
@@ -33,11 +52,11 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
     /**
      * Decides the time and the payload of a publication.
      *
-     * @param last null for a new item
      * @param earlierFields the fields that earlier publications of the item may have set
      * @param isOnlyItem whether the entity has no other item. Otherwise no {@code null} is repeated, because it would
      *     keep hiding a field of the same name in another item.
      * @param polledAt when the feed has last confirmed the item
+     * @param period the milliseconds after which the item is due for a refresh
      */
     static ItemUpdate of(
             FeedItem item,
@@ -45,9 +64,11 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
             @Nullable PublishedItem last,
             Collection<String> earlierFields,
             boolean isOnlyItem,
-            long polledAt) {
+            long polledAt,
+            long period) {
         long read = item.metadata().time().orElse(polledAt);
-        long time = last == null || item.hasOwnTime() ? read : timeAfter(last, mark, read, polledAt);
+        boolean isOutdated = last != null && mark == FeedMark.CHANGE && read < last.newestRead();
+        long time = item.hasOwnTime() || isOutdated ? read : timeOfFeed(last, mark, read, polledAt, period);
         Set<String> fields = new LinkedHashSet<>(item.fieldNames());
         int present = fields.size();
         fields.addAll(earlierFields);
@@ -55,36 +76,77 @@ record ItemUpdate(FeedItem item, FeedMark mark, long time, long newestRead, Stri
         int remembered = Math.min(all.size(), present + (isOnlyItem ? MAX_REPEATED_NULLS : 0));
         return new ItemUpdate(
                 item,
+                last,
                 mark,
                 time,
                 Math.max(last == null ? 0 : last.newestRead(), Math.min(read, polledAt)),
                 item.payloadWithNulls(all.subList(present, all.size())),
-                FIELD_LISTS.intern(List.copyOf(all.subList(0, remembered))));
+                FIELD_LISTS.intern(List.copyOf(all.subList(0, remembered))),
+                isOutdated && isOnlyItem
+                        ? all.subList(0, present).stream()
+                                .filter(name -> !earlierFields.contains(name))
+                                .toList()
+                        : List.of());
     }
 
     /**
-     * Returns the time for an item without a time of its own. A refresh has the time of the poll, because many feeds
-     * keep their own time while nothing changes. A change must not look older than that refresh, unless it comes from
-     * an outdated copy of the feed.
+     * Returns the time for an item without a time of its own. Many feeds keep their time while nothing changes. A
+     * refresh therefore has the time of the poll, and so does a change that would be due for a refresh at once. No
+     * change looks older than the last refresh.
      */
-    private static long timeAfter(PublishedItem last, FeedMark mark, long read, long polledAt) {
-        if (mark == FeedMark.REFRESH) {
-            return polledAt;
+    private static long timeOfFeed(@Nullable PublishedItem last, FeedMark mark, long read, long polledAt, long period) {
+        long time = last == null ? read : Math.max(read, Math.min(last.time() + 1, polledAt));
+        return mark == FeedMark.REFRESH || time <= polledAt - period ? polledAt : time;
+    }
+
+    /** Returns whether the item's geofence may have left a part of the area that it has covered. */
+    boolean mayVacateArea() {
+        Metadata read = item.metadata();
+        if (last == null || last.geofence() == null || read.geofence() == null) {
+            return false;
         }
-        return read < last.newestRead() ? read : Math.max(read, Math.min(last.time() + 1, polledAt));
+        return !last.geofence().equals(read.geofence()) || !Objects.equals(last.location(), location());
+    }
+
+    /**
+     * Returns geofences that cover the area which the item has left. If the two areas are too complex to compare, that
+     * is the whole earlier area. The subscribers who are still inside then get the new version right after the end.
+     */
+    List<String> vacatedGeofences() {
+        if (!mayVacateArea()) {
+            return List.of();
+        }
+        String earlier = requireNonNull(requireNonNull(last).geofence());
+        try {
+            return VacatedArea.between(
+                    area(earlier, last.location()),
+                    area(requireNonNull(item.metadata().geofence()), location()));
+        } catch (IllegalArgumentException | TopologyException e) {
+            return List.of(earlier);
+        }
+    }
+
+    private static Area area(String geofence, @Nullable Location location) {
+        Geofence parsed = Mapping.parseGeofence(geofence);
+        return parsed instanceof Geofence.Around around ? around.at(requireNonNull(location)) : (Area) parsed;
+    }
+
+    private @Nullable Location location() {
+        ReportedLocation at = item.metadata().location();
+        return at == null ? null : at.location();
     }
 
     /** Returns what the source must remember when Kafka has stored the publication. */
     PublishedItem toPublished(boolean isRetained, long now) {
-        ReportedLocation at = item.metadata().location();
+        Location at = location();
         return new PublishedItem(
                 item.fingerprint(),
                 now,
                 Math.min(time, now),
                 newestRead,
                 fields,
-                at == null ? null : at.location().lon(),
-                at == null ? null : at.location().lat(),
+                at == null ? null : at.lon(),
+                at == null ? null : at.lat(),
                 item.metadata().geofence(),
                 isRetained && payload.length() <= ClearedContent.MAX_BYTES ? payload : null);
     }

@@ -71,7 +71,7 @@ final class MissingItems {
     private Set<RetainedKey> doubtful(Set<RetainedKey> published, FeedListing listing, Extent extent, long now) {
         Set<RetainedKey> lacked = published.stream()
                 .filter(key -> !listing.items().containsKey(key))
-                .filter(key -> !listing.badEntities().contains(key.entity()))
+                .filter(key -> !listing.keptEntities().contains(key.entity()))
                 .collect(Collectors.toCollection(HashSet::new));
         if (extent == Extent.INCOMPLETE || lacked.isEmpty()) {
             lackedBefore.retainAll(lacked);

@@ -2,6 +2,7 @@ package io.hereabouts.connectors.source.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ record PublishedItem(
 
     ClearedContent content() {
         return payload == null ? ClearedContent.UNKNOWN : ClearedContent.of(List.of(), UTF_8.encode(payload));
+    }
+
+    @Nullable
+    Location location() {
+        return lon == null || lat == null ? null : new Location(lon, lat);
     }
 
     PublishedItem inDoubt() {

@@ -61,21 +61,28 @@ final class PublishedItems {
         int goneBack = 0;
         for (FeedItem item : items) {
             boolean isOnlyItem = listed.count(item.key().entity()) == 1;
+            long period = freshness.periodOf(item);
             PublishedItem last = removed.remove(item.key());
             if (last == null) {
-                updates.add(ItemUpdate.of(item, FeedMark.CHANGE, null, List.of(), isOnlyItem, polledAt));
+                updates.add(ItemUpdate.of(item, FeedMark.CHANGE, null, List.of(), isOnlyItem, polledAt, period));
                 continue;
             }
             boolean hasChanged = !Objects.equals(last.fingerprint(), item.fingerprint());
-            if (hasChanged || dueAt(item, last, freshness, polledAt, now) <= now) {
+            if (hasChanged || dueAt(item, last, period, polledAt, now) <= now) {
                 List<String> earlier =
                         Objects.requireNonNullElseGet(last.fields(), isOnlyItem ? assumedFields : List::of);
                 updates.add(ItemUpdate.of(
-                        item, hasChanged ? FeedMark.CHANGE : FeedMark.REFRESH, last, earlier, isOnlyItem, polledAt));
+                        item,
+                        hasChanged ? FeedMark.CHANGE : FeedMark.REFRESH,
+                        last,
+                        earlier,
+                        isOnlyItem,
+                        polledAt,
+                        period));
             }
             goneBack += item.metadata().time().orElse(Long.MAX_VALUE) < last.newestRead() ? 1 : 0;
         }
-        removed.keySet().removeIf(key -> listing.badEntities().contains(key.entity()));
+        removed.keySet().removeIf(key -> listing.keptEntities().contains(key.entity()));
         Set<String> forgotten = removed.keySet().stream()
                 .map(RetainedKey::entity)
                 .filter(entity -> !listed.contains(entity))
@@ -98,7 +105,7 @@ final class PublishedItems {
         for (FeedItem item : listing.items().values()) {
             PublishedItem last = entries.get(item.key());
             if (last != null && !hasEnded(item, now)) {
-                next = Math.min(next, dueAt(item, last, freshness, polledAt, now));
+                next = Math.min(next, dueAt(item, last, freshness.periodOf(item), polledAt, now));
             }
         }
         return next;
@@ -109,12 +116,12 @@ final class PublishedItems {
     }
 
     /** Silence counts from the publication. The age counts from the event time, which a refresh may be able to renew. */
-    private static long dueAt(FeedItem item, PublishedItem last, Freshness freshness, long polledAt, long now) {
+    private static long dueAt(FeedItem item, PublishedItem last, long period, long polledAt, long now) {
         if (last.publishedAt() > now) {
             // The clock has been set back, so the item's age is unknown.
             return now;
         }
         boolean isRenewable = !item.hasOwnTime() && last.time() < Math.min(polledAt, now);
-        return (isRenewable ? last.time() : last.publishedAt()) + freshness.periodOf(item);
+        return (isRenewable ? last.time() : last.publishedAt()) + period;
     }
 }

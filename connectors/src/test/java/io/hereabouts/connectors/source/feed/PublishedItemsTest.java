@@ -13,19 +13,26 @@ import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.FeedListing.UnusableException;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,12 +102,10 @@ class PublishedItemsTest {
             polledAt = second % 30 == 0 ? now : polledAt;
             lagMillis = now - (lag < 0 ? start : polledAt - 1_000L * lag);
             FeedListing listing = listing("{id: 1}, {id: 3}, {id: 2, load: " + (polledAt - start) / 120_000 + "}");
-            for (int pass = 0; pass < 2; pass++) {
-                for (Publication each : sent(apply(listing, polledAt))) {
-                    assertThat(each.getEventTime()).isGreaterThanOrEqualTo(times.getOrDefault(each.getTopic(), 0L));
-                    times.put(each.getTopic(), each.getEventTime());
-                    arrivals.put(each.getTopic(), now);
-                }
+            for (Publication each : sent(apply(listing, polledAt))) {
+                assertThat(each.getEventTime()).isGreaterThanOrEqualTo(times.getOrDefault(each.getTopic(), 0L));
+                times.put(each.getTopic(), each.getEventTime());
+                arrivals.put(each.getTopic(), now);
             }
             assertThat(published.nextRefresh(listing, freshness, polledAt, now)).isGreaterThan(now);
             assertThat(arrivals.get("vans/1/none")).isGreaterThan(now - 45_000);
@@ -111,7 +116,11 @@ class PublishedItemsTest {
 
     @Test
     void shouldWarnOfTheRulesForItsItemsThatTheIntervalCannotMeet() throws Exception {
-        useRules("silence: {a: {after: 120}, b: {after: 121}, c: {topic: 'buses/#', after: 10}}");
+        useRules(
+                """
+                silence: {a: {after: 120}, b: {after: 121}, c: {topic: 'buses/#', after: 10}}
+                aggregates: {buses: {collection: d, max-age: 45}}
+                collections: {d: {topic: 'buses/#', geofences: {stages: [{categories: [site]}]}}}""");
 
         assertThat(freshness.warnings(listing("{id: 1}"), Duration.ofSeconds(120)))
                 .singleElement(STRING)
@@ -134,6 +143,39 @@ class PublishedItemsTest {
         assertThat(payloads(next)).containsExactly("{'load':0,'speed':null}", "{'load':0}");
         assertThat(payloads(poll("{id: 1, speed: 1.5}, {id: 2, t: 1799999995}")))
                 .containsExactly("{'load':0,'speed':1.5}");
+    }
+
+    @Test
+    void shouldKeepAFieldOfAnOutdatedVersionOutOfTheState() throws Exception {
+        List<Publication> sent = new ArrayList<>(sent(poll("{id: 1, t: 1799999990}")));
+        sent.addAll(sent(poll("{id: 1, t: 1799999980, speed: 30}")));
+
+        Values state = Values.NONE;
+        for (Publication each : sent) {
+            state = state.after(each.getTopic(), each.getPayload(), new Measured(each.getEventTime(), 0));
+        }
+        assertThat(UTF_8.decode(state.payloads().get(0).getPayload()).toString())
+                .isEqualTo("{\"load\":0}");
+    }
+
+    @Test
+    void shouldEndAWarningOnlyInTheAreaThatItHasLeft() throws Exception {
+        RowMapping around = RowMapping.parseForFeed(
+                "{each: payload, to: ice, entity: ice, location: {lon: item.lon, lat: 0}, geofence: 'AROUND (2000)'}");
+        apply(FeedListing.of(around, "[{\"lon\": 8}]".getBytes(UTF_8), now), now);
+
+        FeedChanges moved = apply(FeedListing.of(around, "[{\"lon\": 8.01}]".getBytes(UTF_8), now), now);
+
+        assertThat(payloads(moved)).containsExactly("", "{'lon':8.01}");
+        Publication end = sent(moved).get(0);
+        assertThat(end.getRetain()).isFalse();
+        assertThat(Stream.of(7.98, 7.985, 7.995, 8.025)
+                        .map(lon -> ((Area) GeofenceCodec.read(end.getGeofence())).covers(new Location(lon, 0))))
+                .containsExactly(false, true, false, false);
+        moved.inDoubtBeforeEndings().forEach(published::put);
+        assertThat(payloads(apply(FeedListing.of(around, "[{\"lon\": 8.01}]".getBytes(UTF_8), now), now)))
+                .as("after a crash")
+                .containsExactly("", "{'lon':8.01}");
     }
 
     @Test
@@ -227,7 +269,7 @@ class PublishedItemsTest {
 
     @Test
     void shouldPublishAnItemAgainWhoseLastWriteIsInDoubt() throws Exception {
-        poll("{id: 1}").inDoubt(now).forEach(published::put);
+        poll("{id: 1}").inDoubtBeforePublications(now).forEach(published::put);
 
         assertThat(entities(poll("{id: 1}").items(CHANGE))).containsExactly("van/1");
     }
@@ -275,7 +317,9 @@ class PublishedItemsTest {
     }
 
     private List<Publication> sent(FeedChanges changes) {
-        return changes.publications(mapping, UserPropertyNames.DEFAULT, now).stream()
+        return Stream.concat(
+                        changes.endings(mapping).stream(),
+                        changes.publications(mapping, UserPropertyNames.DEFAULT, now).stream())
                 .map(RecordMapper.Mapped::publication)
                 .toList();
     }

@@ -29,6 +29,7 @@ import org.locationtech.jts.geom.GeometryCollection;
 import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LineSegment;
 import org.locationtech.jts.geom.Polygon;
+import org.locationtech.jts.geom.Polygonal;
 import org.locationtech.jts.geom.PrecisionModel;
 import org.locationtech.jts.geom.util.GeometryFixer;
 import org.locationtech.jts.geom.util.LinearComponentExtracter;
@@ -146,7 +147,7 @@ public final class AreaCover {
     }
 
     private void addRepaired(Geometry polygon, List<Geometry> polygons) {
-        charge(polygon);
+        charge(polygon, budget);
         Geometry valid = polygon;
         if (!polygon.isValid()) {
             NodingCost.requireCheapOverlay(polygon);
@@ -183,7 +184,7 @@ public final class AreaCover {
         List<Geometry> parts = new ArrayList<>();
         groups.forEach(group -> PolygonExtracter.getPolygons(capsules.around(group), parts));
         Geometry cover = union(union(parts), interior);
-        charge(cover);
+        charge(cover, budget);
         // A segment of more than 180° would be read as going the short way around.
         return Optional.of(Densifier.densify(GeometryPrecisionReducer.reduce(cover, FIVE_DECIMALS), 180));
     }
@@ -323,12 +324,22 @@ public final class AreaCover {
     }
 
     private Geometry union(Geometry one, Geometry other) {
-        charge(FACTORY.createGeometryCollection(new Geometry[] {one, other}));
-        return OverlayNGRobust.overlay(one, other, OverlayNG.UNION);
+        return overlay(one, other, OverlayNG.UNION, budget);
+    }
+
+    /**
+     * Overlays valid polygons, and returns the polygons of the result, without any lines or points.
+     *
+     * @param operation a constant of {@link OverlayNG}, such as {@link OverlayNG#DIFFERENCE}
+     */
+    public static Geometry overlay(Geometry one, Geometry other, int operation, WorkBudget budget) {
+        charge(FACTORY.createGeometryCollection(new Geometry[] {one, other}), budget);
+        Geometry result = OverlayNGRobust.overlay(one, other, operation);
+        return result instanceof Polygonal ? result : FACTORY.buildGeometry(PolygonExtracter.getPolygons(result));
     }
 
     /** Charges the work of validating or overlaying polygons. JTS may test each of their rings against each other. */
-    private void charge(Geometry polygons) {
+    private static void charge(Geometry polygons, WorkBudget budget) {
         long rings = LinearComponentExtracter.getLines(polygons).size();
         budget.spend(STEPS_PER_OVERLAY + (long) STEPS_PER_POSITION * polygons.getNumPoints() + rings * rings);
         new NodingCost(budget, STEPS_PER_CROSSING).chargeAmong(NodingCost.chains(polygons));

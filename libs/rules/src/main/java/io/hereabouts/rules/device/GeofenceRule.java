@@ -26,7 +26,7 @@ import org.locationtech.jts.io.WKBWriter;
  * geofence that is within the limits for a message, and that covers at least everything within the distance.
  * Thread-safe.
  */
-final class GeofenceRule implements Scope.Text {
+public final class GeofenceRule implements Scope.Text {
 
     // The geofence may extend beyond the distance by these meters, plus this part of the distance.
     private static final double TOLERANCE_METRES = 5;
@@ -124,14 +124,19 @@ final class GeofenceRule implements Scope.Text {
         }
         AreaCover cover = new AreaCover(shape, metres, budget);
         Optional<String> text = metres == 0 ? withinLimits(cover.interior(), budget) : Optional.empty();
-        for (double tolerance = TOLERANCE_METRES + TOLERANCE_OF_DISTANCE * metres; text.isEmpty(); tolerance *= 2) {
+        for (double tolerance = toleranceOf(metres); text.isEmpty(); tolerance *= 2) {
             text = cover.within(tolerance).flatMap(polygons -> withinLimits(polygons, budget));
         }
         return text.get();
     }
 
-    /** Returns the WKT of polygons if an edge accepts it as the geofence of a message. */
-    private static Optional<String> withinLimits(Geometry polygons, WorkBudget budget) {
+    /** Returns the meters by which a geofence may extend beyond a distance in meters. */
+    public static double toleranceOf(double metres) {
+        return TOLERANCE_METRES + TOLERANCE_OF_DISTANCE * metres;
+    }
+
+    /** Returns the WKT of valid polygons if an edge accepts it as the geofence of a message. */
+    public static Optional<String> withinLimits(Geometry polygons, WorkBudget budget) {
         if (polygons.getNumPoints() > GeofenceCodec.MAX_BYTES / "1 2, ".length()) {
             return Optional.empty();
         }

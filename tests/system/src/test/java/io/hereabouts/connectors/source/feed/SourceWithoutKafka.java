@@ -7,6 +7,7 @@ import io.hereabouts.connectors.source.feed.MissingItems.Extent;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,8 @@ public final class SourceWithoutKafka {
     public List<RecordMapper.Mapped> publish(long now) {
         FeedChanges changes = published.changesTo(listing, freshness, polledAt, now);
         changes.done(mapping, now).forEach(published::put);
-        return changes.publications(mapping, UserPropertyNames.DEFAULT, now);
+        List<RecordMapper.Mapped> all = new ArrayList<>(changes.endings(mapping));
+        all.addAll(changes.publications(mapping, UserPropertyNames.DEFAULT, now));
+        return all;
     }
 }
