@@ -38,6 +38,7 @@ final class PageHints {
     private boolean isNextLinkInJson;
     private boolean exceedsTransferLimit;
     private boolean isBadRequest;
+    private boolean isFromGeoServer;
     private long total = -1;
     private long returned = -1;
     private long items = -1;
@@ -77,7 +78,11 @@ final class PageHints {
             case "properties" ->
                 exceedsTransferLimit |= members(json, "exceededTransferLimit").containsValue("true");
             case "error" -> isBadRequest = members(json, "code").containsValue("400");
-            case "numberMatched", "totalFeatures", "total_count" -> total = Math.max(total, json.getValueAsLong(-1));
+            case "numberMatched", "totalFeatures", "total_count" -> {
+                // GeoServer writes "unknown" if it has not counted.
+                total = Math.max(total, json.getValueAsLong(-1));
+                isFromGeoServer |= name.equals("totalFeatures");
+            }
             case "numberReturned" -> returned = json.getValueAsLong(-1);
             default -> countItems(name, json);
         }
@@ -191,6 +196,10 @@ final class PageHints {
     /** Returns whether the body is an error with the code 400, which ArcGIS sends with the status 200. */
     boolean isBadRequest() {
         return isBadRequest;
+    }
+
+    boolean isFromGeoServer() {
+        return isFromGeoServer;
     }
 
     /** Returns the number of objects in the longest top-level array, or else {@code numberReturned}. */

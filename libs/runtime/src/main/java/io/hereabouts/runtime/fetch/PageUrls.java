@@ -41,12 +41,14 @@ final class PageUrls {
         } catch (IllegalArgumentException quotesTheLink) {
             throw new FetchException("the link to the next page is no valid HTTP URL");
         }
-        if (!HttpResource.isSameHost(page, target)) {
+        if (!page.getHost().equalsIgnoreCase(target.getHost())) {
             throw new FetchException("the link to the next page leads to another host, " + HttpResource.origin(target)
                     + "; if you trust that host, give its URL, or else ask for all items in one page");
         }
-        // A server behind a proxy that terminates TLS often writes http into its links.
-        URI origin = target.getScheme().equalsIgnoreCase("https") ? target : page;
+        // A server behind a proxy often writes its own scheme and port into its links, such as http and 8080. A link
+        // therefore changes the origin only to turn on TLS, and no key reaches another service on the same host.
+        URI origin =
+                target.getScheme().equalsIgnoreCase("https") && HttpResource.isSameHost(page, target) ? target : page;
         return URI.create(HttpResource.origin(origin)
                 + target.getRawPath()
                 + (target.getRawQuery() == null ? "" : "?" + target.getRawQuery()));

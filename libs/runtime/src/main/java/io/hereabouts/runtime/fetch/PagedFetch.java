@@ -90,9 +90,17 @@ public final class PagedFetch {
             } else {
                 return answer(
                         pages == 1 ? page.response.conditions() : Map.of(),
-                        items < total ? "it has " + items + " of " + total + " items, and no link to the rest" : null);
+                        items < total ? describeMissingLink(page) : null);
             }
         }
+    }
+
+    /** The parameter is not added here, because GeoServer refuses it for an unsorted layer without a primary key. */
+    private String describeMissingLink(Page last) {
+        return "it has " + items + " of " + total + " items, and no link to the rest"
+                + (pages == 1 && last.hints.isFromGeoServer()
+                        ? "; GeoServer sends a link if the URL has startIndex=0, which may need sortBy"
+                        : "");
     }
 
     private void count(Page page) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpResourceTest {
@@ -178,12 +179,45 @@ class HttpResourceTest {
         assertThat(bodiesOf(answer)).containsExactly("key=" + KEY, "page=2,3&KEY=a b");
     }
 
-    @Test
-    void shouldKeepTlsIfAServerBehindAProxyLinksToHttp() throws Exception {
-        URI page = URI.create("https://example.org/items");
+    @ParameterizedTest
+    @CsvSource({
+        "https://example.org,      http://example.org:80,    https://example.org",
+        "https://example.org,      http://example.org:8080,  https://example.org",
+        "https://example.org,      https://example.org:80,   https://example.org",
+        "https://example.org:8443, http://example.org,       https://example.org:8443",
+        "http://example.org,       https://example.org:8443, http://example.org",
+        "http://example.org,       https://example.org,      https://example.org"
+    })
+    void shouldKeepTlsAndThePortIfAServerBehindAProxyLinksToItsOwn(String page, String link, String expected)
+            throws Exception {
+        assertThat(PageUrls.resolve(URI.create(page + "/items"), link + "/items?offset=10"))
+                .hasToString(expected + "/items?offset=10");
+    }
 
-        assertThat(PageUrls.resolve(page, "http://example.org:80/items?offset=10"))
-                .hasToString("https://example.org/items?offset=10");
+    /** GeoServer writes the parameters in upper case, and links from a full last page to an empty one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"'totalFeatures': 2, 'numberMatched': 2", "'totalFeatures': 'unknown'"})
+    void shouldFollowTheLinksOfGeoServer(String total) throws Exception {
+        String link = "{'title': 'a page', 'type': 'application/json', 'rel': '%s',"
+                + " 'href': 'http://127.0.0.1:1/geoserver/wfs?KEY=" + KEY + "&COUNT=1&STARTINDEX=%d'}";
+        String page = "{'features': [%s], " + total + ", 'links': [%s], 'crs': {'properties': {'name': 'CRS84'}}}";
+        String previous = link.formatted("previous", 0);
+        Map<String, String> byQuery = Map.of(
+                "key=" + KEY,
+                page.formatted("{'id': 'a.1'}", link.formatted("next", 1)),
+                "KEY=" + KEY + "&COUNT=1&STARTINDEX=1",
+                page.formatted("{'id': 'a.2'}", previous + "," + link.formatted("next", 2)),
+                "KEY=" + KEY + "&COUNT=1&STARTINDEX=2",
+                page.formatted("", previous));
+
+        assertThat(fetch(withKey(serve(json(byQuery::get))))).isEqualTo(new Answer(3, Map.of(), false, null));
+    }
+
+    @Test
+    void shouldSayHowToMakeGeoServerLinkToTheRest() throws Exception {
+        HttpHandler server = json(query -> "{'features': [{}], 'totalFeatures': 2, 'numberMatched': 2}");
+
+        assertThat(fetch(withKey(serve(server))).whyIncomplete()).contains("1 of 2 items", "startIndex=0");
     }
 
     @Test
@@ -252,7 +286,7 @@ class HttpResourceTest {
 
     @Test
     void shouldRefuseAnEndlessChainALoopAndALinkToAnotherHost() throws Exception {
-        String other = serve(exchange -> send(exchange, "[]".getBytes(UTF_8)));
+        String other = serve(exchange -> send(exchange, "[]".getBytes(UTF_8))).replace("127.0.0.1", "localhost");
         AtomicInteger page = new AtomicInteger();
         HttpHandler endless = json(query -> linkTo("?page=" + page.incrementAndGet()));
 
