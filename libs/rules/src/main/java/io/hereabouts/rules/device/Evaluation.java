@@ -23,6 +23,9 @@ final class Evaluation {
 
     final DeviceExpression.Budget budget;
 
+    /** What the user is told if the {@link #budget} is used up. */
+    String whyExhausted = DeviceExpression.Budget.EXHAUSTED;
+
     /** The current element of {@code each}. */
     JsonNode item = MissingNode.getInstance();
 

@@ -11,7 +11,6 @@ import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.runtime.settings.StrictObject;
-import io.hereabouts.schemas.expression.DeviceExpression;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import java.util.Optional;
@@ -112,7 +111,9 @@ public final class GeofenceRule implements Scope.Text {
             // A step of an expression takes twice as long as a step of a geometric operation.
             evaluation.budget.charge(steps / 2);
             if (evaluation.budget.isExhausted()) {
-                throw new TooComplexException(DeviceExpression.Budget.EXHAUSTED);
+                evaluation.whyExhausted =
+                        "computing the geofences takes too much work; send fewer or simpler areas at once";
+                throw new TooComplexException(evaluation.whyExhausted);
             }
         };
         return ofInput.limitedTo(MAX_STEPS, "geometry is too complex: its geofence takes too much work; simplify it");

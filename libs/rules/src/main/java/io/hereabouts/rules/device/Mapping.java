@@ -409,7 +409,7 @@ public final class Mapping {
         if (bytes > limits.totalBytes()) {
             return "the publications of one " + limits.input() + " may have " + limits.totalBytes() + " bytes";
         }
-        return evaluation.budget.isExhausted() ? DeviceExpression.Budget.EXHAUSTED : null;
+        return evaluation.budget.isExhausted() ? evaluation.whyExhausted : null;
     }
 
     /** Adds the publication of the current item, or else a problem. Returns the bytes that it has produced. */

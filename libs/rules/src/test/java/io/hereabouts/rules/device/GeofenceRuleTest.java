@@ -11,7 +11,9 @@ import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,62 @@ class GeofenceRuleTest {
 
         assertThat(derivation.publications()).isEmpty();
         assertThat(derivation.problems()).singleElement().asString().contains("geofence: ", reason);
+    }
+
+    @Test
+    void shouldTryABadGeometryOnlyOnce() throws Exception {
+        Mapping mapping = mapping("geofence: {geometry: /area}");
+        String line = "{'type': 'LineString', 'coordinates': [[1,1],[1,2]]}";
+
+        String reason = derive(mapping, line).problems().get(0).reason();
+
+        assertThat(derive(mapping, line).problems().get(0).reason()).isSameAs(reason);
+    }
+
+    @Test
+    void shouldTryAGeometryAgainIfOthersHaveUsedUpTheBudget() throws Exception {
+        Mapping mapping = withSmallBudget();
+        Derivation first = mapping.derive(squares(0, 100));
+        Derivation.Problem interrupted = first.problems().get(0);
+        int index = first.publications().size();
+
+        assertThat(interrupted.toString()).startsWith("item " + index + ", geofence: ");
+        assertThat(mapping.derive(squares(index, index + 1)).publications()).hasSize(1);
+    }
+
+    @Test
+    void shouldBlameTheAreasIfTheyUseUpTheBudget() throws Exception {
+        assertThat(withSmallBudget().derive(squares(0, 100)).problems())
+                .hasSize(2)
+                .allMatch(problem -> problem.reason().endsWith("send fewer or simpler areas at once"));
+    }
+
+    @Test
+    void shouldShareOneBudgetAmongAllPages() throws Exception {
+        List<DeviceMessage> pages =
+                IntStream.range(0, 100).mapToObj(i -> squares(i, i + 1)).toList();
+
+        Derivation derivation = withSmallBudget().derive(pages);
+
+        assertThat(derivation.publications()).hasSizeBetween(2, 99);
+        assertThat(derivation.problems()).last().asString().contains("each: ", "too much");
+    }
+
+    /** Returns a mapping whose budget suffices for some of the {@link #squares}, but not for a hundred. */
+    private static Mapping withSmallBudget() throws InvalidDocumentException {
+        MappingLimits limits = new MappingLimits("feed", 1_000, 100_000, 1 << 20, 50_000, 1 << 20);
+        return StrictObject.readYaml(
+                "{each: payload, to: out, fields: {}, geofence: {geometry: item}}",
+                "",
+                keys -> new Mapping(keys, Set.of(), List.of(), limits));
+    }
+
+    /** Returns a list of polygons that differ in one corner. */
+    private static DeviceMessage squares(int from, int to) {
+        String list = IntStream.range(from, to)
+                .mapToObj(i -> SQUARE.replace("[2,2]", "[" + (2 + i) + ",2]"))
+                .collect(Collectors.joining(",", "[", "]"));
+        return new DeviceMessage("", UTF_8.encode(list.replace('\'', '"')), "", "", 0);
     }
 
     @Test
