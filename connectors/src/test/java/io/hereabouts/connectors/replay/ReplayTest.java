@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -231,6 +234,22 @@ class ReplayTest extends InMemoryReplay {
                 .containsExactly("{\"t\":1}", "{\"t\":1}", "{\"t\":2}", "{\"t\":3}");
         assertThat(sink.ids()).doesNotHaveDuplicates();
         assertThat(bad).singleElement().asString().startsWith("a.ndjson:1 item 1: time: ");
+    }
+
+    @Test
+    void shouldMakeTheAreaOfARowAndADistanceItsGeofence() throws Exception {
+        Path file = file(
+                "a.ndjson",
+                "{\"t\": 1, \"m\": 1000, \"area\": {\"type\": \"LineString\", \"coordinates\": [[1, 1], [2, 1]]}}",
+                "{\"t\": 2, \"m\": 1000, \"area\": null}");
+
+        run(config(file, "{entity: e, to: t, time: /t, geofence: {geometry: /area, distance: /m}}"));
+
+        assertThat(sink.sent).hasSize(1);
+        Area area = (Area) GeofenceCodec.read(sink.sent.get(0).publication().getGeofence());
+        assertThat(area.covers(new Location(1.5, 1.009))).as("995 m away").isTrue();
+        assertThat(area.covers(new Location(1.5, 1.0093))).as("1,028 m away").isFalse();
+        assertThat(bad).singleElement().asString().startsWith("a.ndjson:2 geofence: /area has no value");
     }
 
     @ParameterizedTest

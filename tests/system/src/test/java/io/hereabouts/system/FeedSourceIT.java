@@ -515,6 +515,17 @@ class FeedSourceIT {
     }
 
     @Test
+    void shouldCountTheItemsThatHaveExpired() throws Exception {
+        Path mapping = Files.writeString(
+                directory.resolve("works.yaml"),
+                "{each: payload, to: 'works/{item.id}', entity: 'works/{item.id}', expires: item.end}");
+        server.serve("[{\"id\": 1, \"end\": 1700000000}, {\"id\": 2, \"end\": 4000000000}]".getBytes(UTF_8));
+
+        assertThat(source("test", "--mapping", mapping).awaitReady().output())
+                .contains("listed 2, changed 1, removed 0, bad 0, without position 2, expired 1");
+    }
+
+    @Test
     void shouldReportAnOutageAndKeepItsKeyToItself() throws Exception {
         server.serve(scooters("a", 2));
         ChildProcess source = source().awaitReady();
