@@ -12,6 +12,7 @@ import io.hereabouts.rules.guess.ListRule;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Chooses a mapping for a feed from the ready rules. Stateless. */
@@ -40,6 +41,7 @@ final class ReadyMappings {
                 rule.mapping().lines().forEach(line -> out.accept("  " + line));
                 out.accept(items.isEmpty() ? "The feed lists no items at present." : "Its first publications are:");
                 items.stream().limit(SAMPLES).forEach(item -> out.accept("  " + describe(item)));
+                advice(answer).ifPresent(advice -> advice.lines().forEach(out));
                 return mapping;
             } catch (UnusableException e) {
                 hints.append(e.hasList() ? "\n  " + rule.format() + ": " + e.getMessage() : "");
@@ -49,7 +51,12 @@ final class ReadyMappings {
                 + " station_status, free_bike_status and vehicle_status of GBFS,"
                 + " the vehicle positions of GTFS Realtime, and GeoJSON features with an id. For"
                 + " another feed, give --mapping; see docs/guides/feeds.md. To load places, such as GBFS's"
-                + " station_information, use 'hereabouts world import'" + hints);
+                + " station_information, use 'hereabouts world import'" + hints
+                + advice(answer).map(advice -> "\n" + advice).orElse(""));
+    }
+
+    private static Optional<String> advice(byte[] answer) {
+        return FeedAdvice.aboutFeatureIds(answer).or(() -> FeedAdvice.aboutGtfsRealtime(answer));
     }
 
     /** Returns one of the ready rules. All of them retain their items. */

@@ -3,6 +3,7 @@ package io.hereabouts.connectors.source.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.transit.realtime.GtfsRealtime.FeedHeader.Incrementality;
 import com.google.transit.realtime.GtfsRealtime.FeedMessage;
@@ -145,7 +146,62 @@ class ReadyMappingsTest {
 
         ReadyMappings.fitting(night.build().toByteArray(), 0, out::add);
 
-        assertThat(out).endsWith("The feed lists no items at present.");
+        assertThat(out.get(out.size() - 2)).isEqualTo("The feed lists no items at present.");
+        assertThat(out.get(out.size() - 1)).contains("has alerts of GTFS Realtime", "expects vehicle positions");
+    }
+
+    @Test
+    void shouldSayThatTripUpdatesAreNoVehiclePositions() throws Exception {
+        FeedMessage.Builder feed = FeedMessage.newBuilder();
+        feed.getHeaderBuilder().setGtfsRealtimeVersion("2.0");
+        feed.addEntityBuilder().setId("1").getTripUpdateBuilder().getTripBuilder();
+
+        ReadyMappings.fitting(feed.build().toByteArray(), 0, out::add);
+        feed.addEntityBuilder()
+                .setId("2")
+                .getVehicleBuilder()
+                .getPositionBuilder()
+                .setLongitude(8)
+                .setLatitude(49);
+        ReadyMappings.fitting(feed.build().toByteArray(), 0, out::add);
+
+        assertThat(String.join("\n", out)).containsOnlyOnce("has trip updates of GTFS Realtime");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    'time': '1', 'publicID': 'a', 'mmi': 3 | 'time': '2', 'publicID': 'b', 'mmi': 3 | publicID, time
+                    'FID': 1, 'GlobalID': 'a', 'x': 0.5    | 'FID': 2, 'GlobalID': 'b', 'x': 1.5    | GlobalID, FID
+                    'road no.': 'a', 'note': 'c'           | 'road no.': 'b', 'note': null          | road no.
+                    """)
+    void shouldProposeAMappingForFeaturesWithoutAnId(String one, String other, String unique) throws Exception {
+        String answer =
+                ("{'features': [{'properties': {" + one + "}}, {'properties': {" + other + "}}]}").replace('\'', '"');
+
+        String error = catchThrowable(() -> fit(answer)).getMessage();
+
+        assertThat(error).contains("unique in this answer: " + unique + ". Choose");
+        RowMapping pasted = RowMapping.parseForFeed(error.split("for --mapping:\n", -1)[1]);
+        assertThat(FeedListing.of(pasted, answer.getBytes(UTF_8), 0).items().keySet())
+                .extracting(RetainedKey::entity)
+                .containsExactly("feature/a", "feature/b");
+    }
+
+    @Test
+    void shouldProposeNoMappingIfNoPropertyIsUnique() {
+        assertThatThrownBy(() -> fit("{\"features\": [{\"properties\": {\"a\": 1}}, {\"properties\": {\"a\": 1}}]}"))
+                .hasMessageContaining("No property is unique");
+    }
+
+    @Test
+    void shouldWarnOfTheTemporaryIdsOfGeoServer() throws Exception {
+        fit("{\"features\": [{\"id\": \"fires.fid--1a2b3c4d_19000000000_-7ffd\", \"properties\": {\"no\": 7}}]}");
+
+        assertThat(String.join("\n", out)).contains("new ids in each answer", "feature/{item.properties[\"no\"]}");
     }
 
     @Test
