@@ -42,7 +42,7 @@ record MessageSegment(
         /** The items of HTTP feeds, each reading with its first arrival. */
         FEED,
 
-        /** Further arrivals of the readings of feeds. Only past states read them; see {@link FeedArrivals}. */
+        /** Further arrivals of the readings of feeds. Past states and levels read them; see {@link FeedArrivals}. */
         FEED_DUPLICATES;
 
         boolean isOfFeed() {
@@ -92,6 +92,11 @@ record MessageSegment(
     /** Returns the segments that may have readings with these event times, ordered by their earliest event time. */
     static List<MessageSegment> during(Sql sql, TimeRange range) throws SQLException {
         return where(sql, "kind <> 'FEED_DUPLICATES' AND " + OVERLAPS, range.from(), range.to());
+    }
+
+    /** Returns the segments that may have any arrival of a reading with these event times, including duplicates. */
+    static List<MessageSegment> withDuplicatesDuring(Sql sql, TimeRange range) throws SQLException {
+        return where(sql, OVERLAPS, range.from(), range.to());
     }
 
     /** Returns the segments that a past state reads: those of feeds by their arrivals, and others by event times. */

@@ -35,12 +35,22 @@ public record MessageSelection(
      */
     void scan(Sql sql, EntityScope scope, Predicate<MessageSegment> segments, String columns, Sql.RowVisitor visitor)
             throws SQLException {
+        scan(
+                sql,
+                scope,
+                MessageSegment.during(sql, range).stream().filter(segments).toList(),
+                columns,
+                visitor);
+    }
+
+    /** Passes the selected messages of exactly these segments to a visitor. */
+    void scan(Sql sql, EntityScope scope, List<MessageSegment> segments, String columns, Sql.RowVisitor visitor)
+            throws SQLException {
         Sql.RowVisitor exact = row -> !isSelected(row) || visitor.visit(row);
         List<String> members = entities == null
                 ? null
                 : entities.stream().map(EntityId::value).filter(scope::contains).toList();
-        for (MessageSegment segment :
-                MessageSegment.during(sql, range).stream().filter(segments).toList()) {
+        for (MessageSegment segment : segments) {
             if (members == null) {
                 sql.scan(candidates(segment, columns).aboutAny(scope, sql.dialect(), segment), exact);
                 continue;

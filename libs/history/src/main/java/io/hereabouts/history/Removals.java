@@ -1,6 +1,8 @@
 package io.hereabouts.history;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.TreeMultimap;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.Map;
  * time, because the latest state did not have them either. Stateless.
  */
 final class Removals {
+
+    private static final int ENTITIES_PER_QUERY = 500;
 
     private Removals() {}
 
@@ -48,6 +52,31 @@ final class Removals {
                 .stream()
                 .reduce(before, Comparators::min);
         return EventTables.delete(sql, "removals", "arrived < ?", end);
+    }
+
+    /** Returns the times of the removals in a range, in milliseconds since 1970, by entity. */
+    static TreeMultimap<String, Long> during(Sql sql, List<String> entities, TimeRange range) throws SQLException {
+        TreeMultimap<String, Long> times = TreeMultimap.create();
+        for (List<String> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
+            Select ofEach = during(range)
+                    .where("is_prefix = false AND entity IN " + Sql.placeholders(some.size()), some.toArray());
+            sql.scan(ofEach, row -> {
+                times.put(row.getString(1), sql.time(row, 2).toEpochMilli());
+                return true;
+            });
+        }
+        sql.scan(during(range).where("is_prefix = true"), row -> {
+            String prefix = row.getString(1);
+            long arrived = sql.time(row, 2).toEpochMilli();
+            entities.stream().filter(id -> id.startsWith(prefix)).forEach(id -> times.put(id, arrived));
+            return true;
+        });
+        return times;
+    }
+
+    private static Select during(TimeRange range) {
+        return new Select("entity, arrived", "removals")
+                .where("arrived >= ? AND arrived < ?", range.from(), range.to());
     }
 
     /** Returns the last removal up to a time, for those of the entities that have one. */

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultimap;
 import io.hereabouts.history.Timeline.Point;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
@@ -22,10 +25,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
@@ -62,7 +67,7 @@ final class SeriesSearch {
     private static final int WINDOW_GROWTH = 4;
 
     private static final String COLUMNS = "entity, topic, " + HistoryQueries.bounded("payload") + ", "
-            + HistoryQueries.bounded("raw_payload") + ", kafka_offset, replayed";
+            + HistoryQueries.bounded("raw_payload") + ", kafka_offset, replayed, arrived";
 
     private final Sql sql;
     private final EntityScope scope;
@@ -73,6 +78,11 @@ final class SeriesSearch {
     private final MeasureReader reader;
     private final Map<String, Timeline> timelines = new TreeMap<>();
     private final Map<String, String> sharedTopics = new HashMap<>();
+
+    /** Those of the entities with a timeline that are items of a feed. */
+    private final Set<String> items = new HashSet<>();
+
+    private TreeMultimap<String, Long> removals = TreeMultimap.create();
     private int points;
 
     /** Each entity's share of the messages that are read on one side of the range; 0 for a level. */
@@ -120,6 +130,7 @@ final class SeriesSearch {
             throws SQLException {
         timelines.clear();
         sharedTopics.clear();
+        items.clear();
         points = 0;
         try {
             readTimelines(members, maxAge);
@@ -131,19 +142,34 @@ final class SeriesSearch {
             addEntities(members.subList(members.size() / 2, members.size()), totals, maxAge, now);
             return;
         }
-        for (Timeline timeline : timelines.values()) {
+        for (Map.Entry<String, Timeline> each : timelines.entrySet()) {
+            Timeline timeline = each.getValue();
             if (sql.isOverdue().getAsBoolean()) {
                 throw new SQLTimeoutException();
             }
             if (kind == SeriesKind.LEVEL) {
-                timeline.addLevels(totals, maxAge.toMillis(), now.toEpochMilli());
+                timeline.addLevels(totals, removalsOf(each.getKey()), maxAge.toMillis(), now.toEpochMilli());
             } else {
                 mixesCounters |= timeline.addIncreases(totals, messages.range());
             }
         }
     }
 
+    /** Returns when an entity has left its feed. The level of a device does not end when the device is forgotten. */
+    private NavigableSet<Long> removalsOf(String entity) {
+        return items.contains(entity) ? removals.get(entity) : Collections.emptyNavigableSet();
+    }
+
     private void readTimelines(List<EntityId> members, Duration maxAge) throws SQLException {
+        if (kind == SeriesKind.LEVEL) {
+            // An item can arrive, and be removed, shortly before its own time.
+            Instant from = messages.range().from().minus(maxAge).minusMillis(MessageTime.MAX_AHEAD);
+            removals = Removals.during(
+                    sql,
+                    Lists.transform(members, EntityId::value),
+                    new TimeRange(from, messages.range().to()));
+            points += removals.size();
+        }
         addPoints(messages.range(), members, segments, reader, /* isOptional= */ false);
         for (boolean isBefore : kind == SeriesKind.LEVEL ? List.of(true) : List.of(true, false)) {
             messagesLeft = messagesPerEntity * members.size();
@@ -196,9 +222,9 @@ final class SeriesSearch {
      * Adds the points before the range, or after it, that decide the values inside it. The search reads windows of
      * growing length, each only for the entities that still lack points.
      *
-     * <p>A level needs its last value within {@code maxAge}. A counter needs all earlier readings and the next two, at
-     * any distance. When {@link #messagesLeft} is used up, a counter gets only its nearest readings within
-     * {@code maxAge}.
+     * <p>A level needs its last value within {@code maxAge}, or all of them for an item that was removed since, because
+     * the item can return with an older value. A counter needs all earlier readings and the next two, at any distance.
+     * When {@link #messagesLeft} is used up, a counter gets only its nearest readings within {@code maxAge}.
      */
     private void addPointsOutside(List<EntityId> members, Predicate<MessageSegment> some, long maxAge, boolean isBefore)
             throws SQLException {
@@ -219,7 +245,9 @@ final class SeriesSearch {
         }
         int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? MIN_READINGS_BEFORE : READINGS_AFTER;
         while (near < Math.min(end, maxAge)) {
-            lacking.removeIf(entity -> found.count(entity.value()) >= needed);
+            long readSince = messages.range().from().toEpochMilli() - near;
+            lacking.removeIf(entity -> found.count(entity.value()) >= needed
+                    && removalsOf(entity.value()).ceiling(readSince) == null);
             if (lacking.isEmpty()) {
                 return;
             }
@@ -232,13 +260,20 @@ final class SeriesSearch {
     /** Returns how many milliseconds the history extends before the range, or after it. */
     private long distanceToEnd(Predicate<MessageSegment> some, boolean isBefore) throws SQLException {
         TimeRange range = messages.range();
-        return MessageSegment.during(sql, TimeRange.ALL).stream()
-                .filter(some)
+        return segmentsDuring(TimeRange.ALL, some).stream()
                 .mapToLong(segment -> isBefore
                         ? segment.first().until(range.from(), ChronoUnit.MILLIS)
                         : range.to().until(segment.last(), ChronoUnit.MILLIS) + 1)
                 .max()
                 .orElse(0);
+    }
+
+    /** A level needs the duplicates, because they tell when an item has returned to its feed unchanged. */
+    private List<MessageSegment> segmentsDuring(TimeRange range, Predicate<MessageSegment> some) throws SQLException {
+        List<MessageSegment> all = kind == SeriesKind.LEVEL
+                ? MessageSegment.withDuplicatesDuring(sql, range)
+                : MessageSegment.during(sql, range);
+        return all.stream().filter(some).toList();
     }
 
     /** Returns the times between two distances from the range, in milliseconds. */
@@ -263,7 +298,8 @@ final class SeriesSearch {
             boolean isOptional)
             throws SQLException {
         Multimap<String, Point> read = ArrayListMultimap.create();
-        new MessageSelection(range, List.copyOf(entities), null, null).scan(sql, scope, some, COLUMNS, row -> {
+        MessageSelection selection = new MessageSelection(range, List.copyOf(entities), null, null);
+        selection.scan(sql, scope, segmentsDuring(range, some), COLUMNS, row -> {
             if (isOptional && --messagesLeft < 0) {
                 read.clear();
                 return false;
@@ -276,7 +312,11 @@ final class SeriesSearch {
                 throw new TooComplexException("a " + kind + " may have at most " + MAX_POINTS
                         + " values of one entity; choose a shorter range, or the kind sample");
             }
-            read.put(row.getString(5), point);
+            String entity = row.getString(5);
+            read.put(entity, point);
+            if (row.getBoolean(MessageSelection.IS_ITEM)) {
+                items.add(entity);
+            }
             return true;
         });
         Multiset<String> replacing = HashMultiset.create();
@@ -336,7 +376,13 @@ final class SeriesSearch {
     private Point point(ResultSet row, double value, @Nullable String topic) throws SQLException {
         // Sharing the topic names keeps a point small.
         String shared = topic == null ? null : share(topic);
-        return new Point(sql.time(row, 1).toEpochMilli(), row.getLong(9), row.getBoolean(10), value, shared);
+        return new Point(
+                sql.time(row, 1).toEpochMilli(),
+                sql.time(row, 11).toEpochMilli(),
+                row.getLong(9),
+                row.getBoolean(10),
+                value,
+                shared);
     }
 
     private String share(String topic) {

@@ -2,7 +2,10 @@ package io.hereabouts.history;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +19,12 @@ final class Timeline {
     /**
      * A message that sets or ends the value.
      *
+     * @param arrived when Kafka stored the message
      * @param offset orders the points that have the same time
      * @param value NaN if the message ends the value
      * @param topic a point without a value ends only a value from this topic name; null ends any value
      */
-    record Point(long time, long offset, boolean replayed, double value, @Nullable String topic) {
+    record Point(long time, long arrived, long offset, boolean replayed, double value, @Nullable String topic) {
 
         boolean hasValue() {
             return !Double.isNaN(value);
@@ -36,6 +40,9 @@ final class Timeline {
         }
     }
 
+    /** The time from which a point decides a level. */
+    private record Start(long time, Point point) {}
+
     private static final Comparator<Point> ORDER =
             Comparator.comparingLong(Point::time).thenComparingLong(Point::offset);
 
@@ -45,13 +52,17 @@ final class Timeline {
         points.add(point);
     }
 
-    /** Adds the periods in which each value has held. A replayed value counts only while no live value holds. */
-    void addLevels(StepTotals totals, long maxAge, long now) {
-        points.sort(ORDER);
+    /**
+     * Adds the periods in which each value has held. A replayed value counts only while no live value holds.
+     *
+     * @param removals the times at which the entity was removed from its feed
+     */
+    void addLevels(StepTotals totals, NavigableSet<Long> removals, long maxAge, long now) {
+        List<Start> starts = starts(removals);
         Point live = null;
         Point replayed = null;
-        for (int i = 0; i < points.size(); i++) {
-            Point point = points.get(i);
+        for (int i = 0; i < starts.size(); i++) {
+            Point point = starts.get(i).point;
             if (replayed != null && point.replaces(replayed)) {
                 replayed = null;
             }
@@ -63,8 +74,8 @@ final class Timeline {
             } else if (point.hasValue()) {
                 live = point;
             }
-            long start = point.time;
-            long end = i + 1 < points.size() ? Math.min(now, points.get(i + 1).time) : now;
+            long start = starts.get(i).time;
+            long end = i + 1 < starts.size() ? Math.min(now, starts.get(i + 1).time) : now;
             if (live != null) {
                 totals.addLevel(start, Math.min(end, live.time + maxAge), live.value);
                 start = Math.max(start, live.time + maxAge);
@@ -73,6 +84,48 @@ final class Timeline {
                 totals.addLevel(start, Math.min(end, replayed.time + maxAge), replayed.value);
             }
         }
+    }
+
+    /**
+     * Returns the changes of a level in their order. A point counts from its own time until the next removal. If the
+     * point has arrived after that removal, it counts again from its arrival, as it did in the latest state.
+     */
+    private List<Start> starts(NavigableSet<Long> removals) {
+        List<Start> starts = new ArrayList<>(points.size());
+        for (Point point : points) {
+            Long removal = point.replayed ? null : removals.ceiling(Math.min(point.time, point.arrived));
+            if (removal == null || point.time < removal) {
+                starts.add(new Start(point.time, point));
+            }
+            if (removal != null && !removals.contains(point.arrived) && removal < point.arrived) {
+                starts.add(new Start(point.arrived, point));
+            }
+        }
+        for (long time : removals) {
+            Point end = new Point(time, time, Long.MAX_VALUE, /* replayed= */ false, Double.NaN, /* topic= */ null);
+            starts.add(new Start(time, end));
+        }
+        starts.sort(Comparator.comparingLong(Start::time).thenComparing(Start::point, ORDER));
+        return removals.isEmpty() ? starts : withoutOutdated(starts, removals);
+    }
+
+    /** Leaves out each point that starts after a newer point has replaced it, unless a removal is between them. */
+    private static List<Start> withoutOutdated(List<Start> starts, NavigableSet<Long> removals) {
+        List<Start> current = new ArrayList<>(starts.size());
+        // The newest own times, by the topic name whose values they replace; null stands for all topic names.
+        Map<@Nullable String, Long> newest = new HashMap<>();
+        for (Start start : starts) {
+            Point point = start.point;
+            if (removals.contains(start.time)) {
+                newest.clear();
+                current.add(start);
+            } else if (point.time >= newest.getOrDefault(null, point.time)
+                    && point.time >= newest.getOrDefault(point.topic, point.time)) {
+                newest.put(point.replacesAny() ? null : point.topic, point.time);
+                current.add(start);
+            }
+        }
+        return current;
     }
 
     /**

@@ -1067,6 +1067,66 @@ abstract class HistoryContract {
         assertThat(level.steps()).singleElement().extracting("seconds").isEqualTo(60.0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldGiveAnItemTheLevelOfItsPastStatesThroughRemovals(boolean isOneBatch) throws Exception {
+        Publication removal = fix(TrackerTopics.FORGET, NOON, 0, "");
+        Instant older = NOON.minus(Duration.ofHours(5));
+        record Step(Publication publication, Double... level) {}
+        List<Step> steps = List.of(
+                new Step(item(CHANGE, NOON, "4"), 4.0),
+                new Step(removal),
+                new Step(item(CHANGE, NOON, "4"), 4.0),
+                new Step(item(CHANGE, older, "3"), 4.0),
+                new Step(removal),
+                new Step(item(CHANGE, older, "3"), 3.0),
+                new Step(removal),
+                new Step(item(REFRESH, older, "3"), 3.0),
+                new Step(item(CHANGE, NOON, "4"), 4.0),
+                new Step(item(CHANGE, minute(9), "5"), 5.0),
+                new Step(removal));
+        Partition log = new Partition();
+        for (int i = 0; i < steps.size(); i++) {
+            log.add(minute(i), GARAGE, steps.get(i).publication());
+            if (!isOneBatch || i == steps.size() - 1) {
+                log.recordWith(FLEET);
+            }
+        }
+
+        for (int i = 0; i < steps.size(); i++) {
+            Double[] level = steps.get(i).level();
+            assertThat(valuesAt(minute(i))).map(Double::valueOf).containsExactly(level);
+            assertThat(levelOfAll(minute(i), minute(i + 1), null))
+                    .as("step " + i)
+                    .extracting("mean")
+                    .containsExactly((Object[]) level);
+        }
+        assertThat(levelOfAll(NOON, minute(60), null)).extracting("seconds").containsExactly(7 * 60.0);
+        // The age of an item that has returned still counts from its own time.
+        assertThat(levelOfAll(NOON, minute(60), Duration.ofSeconds(150)))
+                .extracting("seconds")
+                .containsExactly(60.0 + 30 + 60);
+    }
+
+    @Test
+    void shouldEndTheLevelOfAnItemThatIsForgottenByItsPrefixBeforeItsOwnTime() throws Exception {
+        Partition log = new Partition()
+                .add(NOON, GARAGE, item(CHANGE, NOON, "4"))
+                .add(minute(1), GARAGE, item(CHANGE, minute(1).plusSeconds(20), "5"));
+        log.recordWith(FLEET);
+        var garages =
+                new Change.Removal(EntityPattern.parse("garage/*"), minute(1).plusSeconds(10));
+        database.write(sql -> Removals.insert(sql, List.of(garages)));
+
+        assertThat(levelOfAll(NOON, minute(60), null)).extracting("seconds").containsExactly(70.0);
+    }
+
+    private List<Step> levelOfAll(Instant from, Instant to, @Nullable Duration maxAge) throws HistoryException {
+        MessageSelection all = new MessageSelection(new TimeRange(from, to), null, null, null);
+        return queries.series(all, new Measure(".", SeriesKind.LEVEL, maxAge, null, null), HOURS, day(1))
+                .steps();
+    }
+
     @Test
     void shouldContinueAnItemOfAFeedThatWasRecordedWithoutItsMark() throws Exception {
         Publication ofOlderVersion = item(CHANGE, NOON, "1");

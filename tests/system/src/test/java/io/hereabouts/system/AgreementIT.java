@@ -99,7 +99,8 @@ class AgreementIT implements Agreement.Api {
         Town town = new Town(seed);
         startSource(new TownFeed(TownFeed.CARS, seed), MAX_AGE);
         startSource(new TownFeed(TownFeed.BIKES, seed), ITEM_AGE);
-        long start = now() - (long) ROUNDS * Town.ROUND;
+        long began = now();
+        long start = began - (long) ROUNDS * Town.ROUND;
         for (int round = 1; round <= ROUNDS; round++) {
             long end = start + (long) round * Town.ROUND;
             if (round == ROUNDS) {
@@ -123,7 +124,8 @@ class AgreementIT implements Agreement.Api {
                         agreement.check(start, end, now(), stateAlarms);
                         Town.DISTRICTS.forEach(this::checkMessageTo);
                         for (FeedAgreement feed : feeds.keySet()) {
-                            feed.check(start, settled, now());
+                            // The items are dated back, so all their own times precede the first removal.
+                            feed.check(start, began, Math.max(settled, now() - 2), now());
                         }
                     });
             feeds.keySet().forEach(feed -> feed.remember(Instant.now().truncatedTo(ChronoUnit.MILLIS)));
@@ -153,7 +155,7 @@ class AgreementIT implements Agreement.Api {
             answers.add(feed.feed.answer(start + second));
         }
         answers.add(Iterables.getLast(answers));
-        answers.forEach(feed.model::add);
+        answers.forEach(answer -> feed.model.add(answer, now()));
         server.serveInTurn(Lists.transform(answers, TownFeed.Answer::bodies));
         server.awaitPoll();
     }

@@ -162,7 +162,7 @@ class AgreementSimulationTest implements Agreement.Api {
             try {
                 agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
                 for (FeedAgreement feed : feeds.keySet()) {
-                    feed.check(start, nextPoll - TownFeed.INTERVAL, now().getEpochSecond());
+                    feed.check(start, now().getEpochSecond(), nextPoll - TownFeed.INTERVAL, now().getEpochSecond());
                 }
             } catch (AssertionError e) {
                 throw new AssertionError("Seed " + seed + ", round " + round + ": " + e.getMessage(), e);
@@ -197,7 +197,7 @@ class AgreementSimulationTest implements Agreement.Api {
             for (Map.Entry<FeedAgreement, SourceWithoutKafka> each : feeds.entrySet()) {
                 TownFeed.Answer answer = each.getKey().feed.answer(nextPoll);
                 each.getKey().remember(now().minusMillis(1));
-                each.getKey().model.add(answer);
+                each.getKey().model.add(answer, nextPoll);
                 each.getValue().poll(answer.bodies(), tracker.now());
             }
             nextPoll += TownFeed.INTERVAL;

@@ -66,9 +66,10 @@ final class FeedAgreement {
      * Checks all live answers.
      *
      * @param start the time of the first answer
+     * @param exactUntil the time up to which the model knows the second of each removal and each return
      * @param settled a time since which the feed has not changed
      */
-    void check(long start, long settled, long now) throws Exception {
+    void check(long start, long exactUntil, long settled, long now) throws Exception {
         Map<String, Item> shown = model.shown();
         checkState(Map.of(), shown, now);
         for (Place district : Town.DISTRICTS) {
@@ -83,13 +84,9 @@ final class FeedAgreement {
             assertThat(publications.events("rule", "item-quiet", entity))
                     .as("silences of " + entity)
                     .isEmpty();
-        }
-        for (Item item : shown.values()) {
+            checkLevel(entity, settled, now, time -> Optional.ofNullable(shown.get(entity)));
             if (feed.hasOwnTimes()) {
-                checkLevel(item.entity(), start, now, time -> model.versionAt(item.entity(), time)
-                        .filter(version -> isFresh(version, time)));
-            } else {
-                checkLevel(item.entity(), settled, now, time -> Optional.of(item));
+                checkLevel(entity, start, exactUntil, time -> model.versionAt(entity, time));
             }
         }
     }
@@ -168,7 +165,7 @@ final class FeedAgreement {
             throws Exception {
         assertThat(to).isGreaterThan(from);
         IntSummaryStatistics expected = LongStream.range(from, to)
-                .mapToObj(versionAt)
+                .mapToObj(time -> versionAt.apply(time).filter(item -> isFresh(item, time)))
                 .flatMap(Optional::stream)
                 .map(item -> item.fields().get("load"))
                 .filter(Objects::nonNull)

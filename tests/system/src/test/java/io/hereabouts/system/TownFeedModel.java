@@ -5,9 +5,9 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
 import io.hereabouts.system.TownFeed.Item;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,13 +20,16 @@ import java.util.TreeMap;
  */
 final class TownFeedModel {
 
+    private record Version(Item item, long arrival) {}
+
     private final boolean hasOwnTimes;
     private final Map<String, Item> shown = new TreeMap<>();
     private final Map<String, Item> lastListed = new HashMap<>();
 
     /** The versions of each item, in the order in which they were listed. */
-    private final ListMultimap<String, Item> versions = ArrayListMultimap.create();
+    private final ListMultimap<String, Version> versions = ArrayListMultimap.create();
 
+    private final TreeMultimap<String, Long> removals = TreeMultimap.create();
     private final Multiset<String> raisedAlarms = HashMultiset.create();
 
     /** The items that the last answer has lacked, but has not removed. */
@@ -36,7 +39,7 @@ final class TownFeedModel {
         this.hasOwnTimes = hasOwnTimes;
     }
 
-    void add(TownFeed.Answer answer) {
+    void add(TownFeed.Answer answer, long now) {
         Map<String, Item> listed = new TreeMap<>();
         answer.pages().forEach(page -> page.forEach(item -> listed.put(item.entity(), item)));
         Set<String> lacked = Sets.difference(shown.keySet(), listed.keySet()).immutableCopy();
@@ -47,14 +50,17 @@ final class TownFeedModel {
                 ? stillListed > 0 || !areReplaced
                 : newlyLacked.size() > stillListed && !areReplaced;
         missing = isDoubtful ? newlyLacked : Set.of();
-        shown.keySet().removeAll(Sets.difference(lacked, missing));
-        listed.values().forEach(this::add);
+        for (String entity : Sets.difference(lacked, missing)) {
+            shown.remove(entity);
+            removals.put(entity, now);
+        }
+        listed.values().forEach(item -> add(item, now));
     }
 
-    private void add(Item item) {
+    private void add(Item item, long now) {
         Item before = shown.get(item.entity());
         if (!item.equals(lastListed.put(item.entity(), item)) || before == null) {
-            versions.put(item.entity(), item);
+            versions.put(item.entity(), new Version(item, now));
         }
         if (before == null || !hasOwnTimes || item.time() >= before.time()) {
             shown.put(item.entity(), item);
@@ -83,10 +89,17 @@ final class TownFeedModel {
         return raisedAlarms.count(entity);
     }
 
-    /** Returns the version of an item that holds at a time, going by the item's own times. */
+    /**
+     * Returns the version of an item that holds at a time, going by the item's own times. A version that is dated
+     * before the last removal holds only if the feed has listed it since.
+     */
     Optional<Item> versionAt(String entity, long time) {
-        List<Item> all = versions.get(entity);
-        return all.stream()
+        Long removal = removals.get(entity).floor(time);
+        return versions.get(entity).stream()
+                .filter(each -> removal == null
+                        || each.item.time() > removal
+                        || (each.arrival > removal && each.arrival <= time))
+                .map(Version::item)
                 .filter(each -> each.time() <= time)
                 .reduce((earlier, later) -> later.time() >= earlier.time() ? later : earlier);
     }
