@@ -186,24 +186,41 @@ final class SnapshotSearch {
             if (listed > MAX_ENTITIES) {
                 throw new TooComplexException(
                         "the history from " + range.from() + " to " + selection.at() + " has more than " + MAX_ENTITIES
-                                + " entities (an entity counts once for each day and history rule, and the item of a feed"
-                                + " up to twice)");
+                                + " entities (an entity counts once for each day and history rule, and an item"
+                                + " that its feed lists up to twice)");
             }
             plan.put(segment, entities);
         }
         return plan;
     }
 
+    /**
+     * Returns the entities of a segment that match a pattern. It leaves out the items that had not yet arrived or were
+     * removed, because a feed of scooters can have hundreds of times as many ids in a day as it lists at once.
+     */
     private List<String> entitiesOf(MessageSegment segment, EntityPattern pattern, int limit) throws SQLException {
+        String last = Select.lastIdOf(pattern);
+        List<Object> values = new ArrayList<>(List.of(pattern.text(), last, last));
+        String isListed = "true";
+        if (segment.isOfFeed()) {
+            // With EXISTS, PostgreSQL could read the whole segment for a join.
+            isListed =
+                    """
+                    (SELECT 1 FROM %s WHERE entity = listed.id AND arrived <= ? AND arrived > coalesce((
+                        SELECT max(arrived) FROM removals
+                        WHERE is_prefix = false AND entity = listed.id AND arrived <= ?), ?)
+                    LIMIT 1) = 1"""
+                            .formatted(segment.table());
+            Collections.addAll(values, selection.at(), selection.at(), Instant.EPOCH);
+        }
         String listed =
                 """
                 (WITH RECURSIVE listed (id) AS (
                     SELECT min(entity) FROM %1$s WHERE entity >= ?
                     UNION ALL SELECT (SELECT min(entity) FROM %1$s WHERE entity > id) FROM listed WHERE id < ?)
-                SELECT id FROM listed WHERE id <= ? LIMIT %2$s) found"""
-                        .formatted(segment.table(), limit);
-        String last = Select.lastIdOf(pattern);
-        return sql.list(new Select("id", listed, List.of(pattern.text(), last, last)), row -> row.getString(1));
+                SELECT id FROM listed WHERE id <= ? AND %3$s LIMIT %2$s) found"""
+                        .formatted(segment.table(), limit, isListed);
+        return sql.list(new Select("id", listed, values), row -> row.getString(1));
     }
 
     private void readMessages(MessageSegment segment, List<String> entities) throws SQLException {

@@ -1128,6 +1128,30 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldNotCountTheItemsThatAFeedDidNotListTowardTheLimitOfAPastState() throws Exception {
+        new Partition().add(NOON, GARAGE, item(CHANGE, NOON, "1")).recordWith(FLEET);
+        database.write(sql -> {
+            String table = MessageSegment.all(sql).get(0).table();
+            sql.update(
+                    """
+                    WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
+                    INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic, shape)
+                    SELECT 'scooter/' || n, time, hash, 0, ?, replayed, topic, shape FROM numbers, %1$s"""
+                            .formatted(table),
+                    SnapshotSearch.MAX_ENTITIES,
+                    minute(1));
+            sql.update(
+                    "INSERT INTO removals SELECT false, entity, ? FROM " + table + " WHERE arrived > ?",
+                    minute(2),
+                    NOON);
+        });
+
+        assertThat(stateAt(NOON)).containsOnlyKeys(GARAGE);
+        assertThatThrownBy(() -> stateAt(minute(1))).isInstanceOf(TooComplexException.class);
+        assertThat(stateAt(minute(2))).containsOnlyKeys(GARAGE);
+    }
+
+    @Test
     void shouldContinueAnItemOfAFeedThatWasRecordedWithoutItsMark() throws Exception {
         Publication ofOlderVersion = item(CHANGE, NOON, "1");
         ofOlderVersion.put("userProperties", List.of());
