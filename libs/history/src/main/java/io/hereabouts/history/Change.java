@@ -59,6 +59,11 @@ sealed interface Change {
                     entity, time, hash, offset, arrived, lon, lat, segment.replayed(), topic, json, rawPayload, shape);
         }
 
+        Message withTime(Instant other) {
+            return new Message(
+                    segment, entity, other, hash, shape, offset, arrived, location, topic, json, rawPayload, isRefresh);
+        }
+
         /** Returns the values that are the same in all duplicates of the publication. */
         List<Object> key() {
             return List.of(entity, time, hash);

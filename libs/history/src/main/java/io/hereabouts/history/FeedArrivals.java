@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.MessageSegment.Kind;
+import io.hereabouts.model.event.MessageTime;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Stores the items of HTTP feeds so that a past state can tell what had arrived by its time. The first arrival of a
@@ -30,8 +33,9 @@ final class FeedArrivals {
     private FeedArrivals() {}
 
     /** Stores publications of items that have this key, in the order of their arrival. */
-    static void insert(Sql sql, MessageSegment.Key key, List<Message> items) throws SQLException {
+    static void insert(Sql sql, MessageSegment.Key key, List<Message> published) throws SQLException {
         List<MessageSegment> segments = segmentsThatKeep(sql, key);
+        List<Message> items = withTimesOfTracker(sql, published);
         Map<List<Object>, Instant> lastArrivals = new HashMap<>();
         for (MessageSegment segment : segments) {
             addLastArrivals(sql, segment, items, lastArrivals);
@@ -51,6 +55,64 @@ final class FeedArrivals {
         duplicates.removeIf(Message::isRefresh);
         if (!duplicates.isEmpty()) {
             makeNewest(sql, segmentsThatKeep(sql, key), duplicates);
+        }
+    }
+
+    /** Dates an item by its arrival if its own time has gone back by over a year, as {@link MessageTime#of} does. */
+    private static List<Message> withTimesOfTracker(Sql sql, List<Message> items) throws SQLException {
+        Set<List<String>> seen = new HashSet<>();
+        List<Message> old = items.stream()
+                .filter(item -> item.time()
+                        .plusMillis(MessageTime.MAX_JUMP - MessageTime.MAX_AHEAD)
+                        .isBefore(item.arrived()))
+                .filter(item -> seen.add(List.of(item.entity(), item.topic())))
+                .toList();
+        Map<List<String>, Long> newest = new HashMap<>();
+        for (List<Message> some : Lists.partition(old, READINGS_PER_QUERY)) {
+            addNewestTimes(sql, some, newest);
+        }
+        List<Message> dated = new ArrayList<>(items.size());
+        for (Message item : items) {
+            List<String> key = List.of(item.entity(), item.topic());
+            long time = MessageTime.of(
+                    item.time().toEpochMilli(),
+                    item.arrived().toEpochMilli(),
+                    /* isLive= */ true,
+                    newest.getOrDefault(key, 0L));
+            newest.merge(key, time, Math::max);
+            dated.add(item.withTime(Instant.ofEpochMilli(time)));
+        }
+        return dated;
+    }
+
+    /** Adds the newest stored time of each item since its last removal, by its entity and its topic name. */
+    private static void addNewestTimes(Sql sql, List<Message> items, Map<List<String>, Long> newest)
+            throws SQLException {
+        Instant until = Collections.max(Lists.transform(items, Message::arrived));
+        Map<String, Instant> removals = Removals.last(sql, Lists.transform(items, Message::entity), until);
+        List<Object> values = new ArrayList<>();
+        items.forEach(item -> Collections.addAll(
+                values,
+                item.entity(),
+                item.topic(),
+                removals.getOrDefault(item.entity(), Instant.EPOCH),
+                item.arrived()));
+        String listed = "(WITH listed (item, own_topic, removed, until) AS (%s) SELECT * FROM listed) found"
+                .formatted(Sql.rows(items.size(), 4));
+        TimeRange lastDay = new TimeRange(until.minus(Duration.ofDays(1)), until.plusMillis(1));
+        for (MessageSegment segment : MessageSegment.ofStateDuring(sql, lastDay)) {
+            if (segment.isOfFeed()) {
+                String columns = "item, own_topic, (SELECT time FROM " + segment.table()
+                        + " WHERE entity = item AND topic = own_topic AND arrived > removed AND arrived <= until"
+                        + " ORDER BY time DESC LIMIT 1)";
+                sql.scan(new Select(columns, listed, values), row -> {
+                    Instant time = sql.optionalTime(row, 3);
+                    if (time != null) {
+                        newest.merge(List.of(row.getString(1), row.getString(2)), time.toEpochMilli(), Math::max);
+                    }
+                    return true;
+                });
+            }
         }
     }
 

@@ -1151,6 +1151,27 @@ abstract class HistoryContract {
         assertThat(stateAt(minute(2))).containsOnlyKeys(GARAGE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldDateAnItemByItsArrivalIfItsOwnTimeGoesBackByOverAYear(boolean isOneBatch) throws Exception {
+        Partition log = new Partition().add(NOON, GARAGE, item(CHANGE, NOON, "1"));
+        if (!isOneBatch) {
+            log.recordWith(FLEET);
+        }
+        log.add(minute(1), GARAGE, item(CHANGE, day(-364), "2"))
+                .add(minute(2), GARAGE, item(CHANGE, day(-366), "3"))
+                .add(minute(3), GARAGE, item(REFRESH, day(-366), "3"))
+                .add(minute(4), GARAGE, fix(TrackerTopics.FORGET, NOON, 0, ""))
+                .add(minute(5), GARAGE, item(CHANGE, day(-366), "3"))
+                .recordWith(FLEET);
+
+        assertThat(List.of(minute(1), minute(2))).flatMap(this::valuesAt).containsExactly("1", "3");
+        assertThat(List.of(minute(1), minute(2), minute(3), minute(5)))
+                .flatMap(at -> stateAt(at).values())
+                .map(state -> Instant.ofEpochMilli(state.getFix().getTime()))
+                .containsExactly(NOON, minute(2), minute(3), day(-366));
+    }
+
     @Test
     void shouldContinueAnItemOfAFeedThatWasRecordedWithoutItsMark() throws Exception {
         Publication ofOlderVersion = item(CHANGE, NOON, "1");
