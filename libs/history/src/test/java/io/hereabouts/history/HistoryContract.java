@@ -237,6 +237,21 @@ abstract class HistoryContract {
         assertThat(stateAt(minute(2))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldDeleteARemovalEarlyOnlyIfNoMessageCountsFromBeforeIt(boolean isItem) throws Exception {
+        // The item of a feed counts from its arrival, and the message of a device from its own time.
+        new Partition()
+                .add(minute(1), VAN, fix(TrackerTopics.FORGET, NOON, 0, ""))
+                .add(minute(3), VAN, isItem ? item(CHANGE, NOON, "1") : Publications.dated("fleet/7", NOON, 1, "1"))
+                .recordWith(FLEET);
+
+        boolean hasDeleted = database.writeAndGet(sql -> Removals.deleteEarly(sql, minute(60)));
+
+        assertThat(stateAt(minute(2))).isEmpty();
+        assertThat(hasDeleted).isEqualTo(isItem);
+    }
+
     @Test
     void shouldCountAnEntityIdOnceForTheRowAndOnceForEachIndex() throws Exception {
         Partition log = new Partition();
