@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -294,18 +295,18 @@ public final class StateCommand implements Callable<Integer> {
     }
 
     private Object[] columns() {
-        return withDistance("DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "ALARMS", "VALUES");
+        return shown("DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "ALARMS", "VALUES");
     }
 
     private Object[] cells(JsonNode feature) {
         JsonNode properties = feature.path("properties");
         String payload = StateValues.line(properties.path("payloads"));
-        return withDistance(
+        return shown(
                 Math.round(properties.path("distance").asDouble()) + " m",
                 feature.path("id").asText(),
                 place(feature.path("geometry")),
                 properties.path("eventTime").asText("-").replaceFirst("\\.\\d+", ""),
-                at != null ? "?" : joined(properties.path("geofences").findValuesAsText("geofence").stream()),
+                joined(properties.path("geofences").findValuesAsText("geofence").stream()),
                 joined(properties.path("silent").valueStream().map(JsonNode::asText)),
                 joined(properties.path("alarms").findValuesAsText("rule").stream()),
                 payload.length() > MAX_PAYLOAD_CHARACTERS
@@ -313,9 +314,16 @@ public final class StateCommand implements Callable<Integer> {
                         : payload);
     }
 
-    private Object[] withDistance(String distance, String... others) {
-        return Stream.concat(near == null ? Stream.empty() : Stream.of(distance), Stream.of(others))
-                .toArray();
+    /** Returns those cells of a row that the answer can fill. A past state does not list geofences. */
+    private Object[] shown(
+            String distance, String entity, String place, String time, String geofences, String... others) {
+        List<String> cells = new ArrayList<>(near == null ? List.of() : List.of(distance));
+        Collections.addAll(cells, entity, place, time);
+        if (at == null) {
+            cells.add(geofences);
+        }
+        Collections.addAll(cells, others);
+        return cells.toArray();
     }
 
     private static List<String> details(JsonNode feature) {

@@ -123,6 +123,8 @@ abstract class HistoryApiContract {
         assertThat(run(new StateCommand(), new StringWriter(), Stream.of("truck/1", "--at=2024-03-04T09:02:30Z")))
                 .containsPattern("speed +20 \\(30 s ago\\)\nstate +at 2024-03-04T09:02:30Z");
         assertThat(run(new StateCommand(), new StringWriter(), Stream.of("--prefix=truck", "--at=2024-03-04T10:01Z")))
+                .containsPattern("EVENT TIME +SILENT")
+                .doesNotContain("?")
                 .contains("2 entities; at 2024-03-04T10:01:00Z");
     }
 
