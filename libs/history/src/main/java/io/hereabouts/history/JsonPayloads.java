@@ -124,6 +124,20 @@ final class JsonPayloads {
         }
     }
 
+    /** Returns whether a payload is an object with at least one field, and all of its fields are {@code null}. */
+    static boolean hasOnlyNulls(String json) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(json)) {
+            int nulls = 0;
+            parser.nextToken();
+            while (parser.nextFieldName() != null && parser.nextToken() == JsonToken.VALUE_NULL) {
+                nulls++;
+            }
+            return nulls > 0 && parser.currentToken() == JsonToken.END_OBJECT;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Moves the parser to a field inside the current value, or else to the end of that value. */
     private static boolean moveTo(JsonParser parser, String field) throws IOException {
         if (!parser.isExpectedStartObjectToken()) {

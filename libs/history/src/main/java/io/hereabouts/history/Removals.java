@@ -58,14 +58,14 @@ final class Removals {
     static TreeMultimap<String, Long> during(Sql sql, List<String> entities, TimeRange range) throws SQLException {
         TreeMultimap<String, Long> times = TreeMultimap.create();
         for (List<String> some : Lists.partition(entities, ENTITIES_PER_QUERY)) {
-            Select ofEach = during(range)
+            Select ofEach = selectDuring(range)
                     .where("is_prefix = false AND entity IN " + Sql.placeholders(some.size()), some.toArray());
             sql.scan(ofEach, row -> {
                 times.put(row.getString(1), sql.time(row, 2).toEpochMilli());
                 return true;
             });
         }
-        sql.scan(during(range).where("is_prefix = true"), row -> {
+        sql.scan(selectDuring(range).where("is_prefix = true"), row -> {
             String prefix = row.getString(1);
             long arrived = sql.time(row, 2).toEpochMilli();
             entities.stream().filter(id -> id.startsWith(prefix)).forEach(id -> times.put(id, arrived));
@@ -74,7 +74,7 @@ final class Removals {
         return times;
     }
 
-    private static Select during(TimeRange range) {
+    private static Select selectDuring(TimeRange range) {
         return new Select("entity, arrived", "removals")
                 .where("arrived >= ? AND arrived < ?", range.from(), range.to());
     }

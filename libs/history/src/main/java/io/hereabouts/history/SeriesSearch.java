@@ -79,8 +79,8 @@ final class SeriesSearch {
     private final Map<String, Timeline> timelines = new TreeMap<>();
     private final Map<String, String> sharedTopics = new HashMap<>();
 
-    /** Those of the entities with a timeline that are items of a feed. */
-    private final Set<String> items = new HashSet<>();
+    /** The entities that have a timeline, and are items of a feed. */
+    private final Set<String> feedEntities = new HashSet<>();
 
     private TreeMultimap<String, Long> removals = TreeMultimap.create();
     private int points;
@@ -130,7 +130,7 @@ final class SeriesSearch {
             throws SQLException {
         timelines.clear();
         sharedTopics.clear();
-        items.clear();
+        feedEntities.clear();
         points = 0;
         try {
             readTimelines(members, maxAge);
@@ -157,7 +157,7 @@ final class SeriesSearch {
 
     /** Returns when an entity has left its feed. The level of a device does not end when the device is forgotten. */
     private NavigableSet<Long> removalsOf(String entity) {
-        return items.contains(entity) ? removals.get(entity) : Collections.emptyNavigableSet();
+        return feedEntities.contains(entity) ? removals.get(entity) : Collections.emptyNavigableSet();
     }
 
     private void readTimelines(List<EntityId> members, Duration maxAge) throws SQLException {
@@ -315,7 +315,7 @@ final class SeriesSearch {
             String entity = row.getString(5);
             read.put(entity, point);
             if (row.getBoolean(MessageSelection.IS_ITEM)) {
-                items.add(entity);
+                feedEntities.add(entity);
             }
             return true;
         });
@@ -369,7 +369,9 @@ final class SeriesSearch {
             // The newest value of a field hides those of other topic names, as it does in the latest state.
             return point(row, Double.NaN, null);
         }
-        boolean isComplete = TrackerTopics.isAggregate(topic) || row.getBoolean(MessageSelection.IS_ITEM);
+        // A source also publishes mere nulls, which remove only the fields that they name.
+        boolean isComplete = TrackerTopics.isAggregate(topic)
+                || (row.getBoolean(MessageSelection.IS_ITEM) && !JsonPayloads.hasOnlyNulls(json));
         return isComplete ? point(row, Double.NaN, topic) : null;
     }
 

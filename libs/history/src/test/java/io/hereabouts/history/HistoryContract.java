@@ -1136,6 +1136,24 @@ abstract class HistoryContract {
         assertThat(levelOfAll(NOON, minute(60), null)).extracting("seconds").containsExactly(70.0);
     }
 
+    @Test
+    void shouldKeepTheOtherFieldsOfAnItemWhenItsSourceRemovesOneOfAnOutdatedVersion() throws Exception {
+        Publication removal = item(REFRESH, NOON, "{\"speed\":null}");
+        removal.put("location", null);
+        new Partition()
+                .add(NOON, GARAGE, item(CHANGE, NOON, "{\"load\":5}"))
+                .add(minute(1), GARAGE, removal)
+                .add(minute(1), GARAGE, item(CHANGE, minute(-1), "{\"load\":4,\"speed\":30}"))
+                .recordWith(FLEET);
+
+        MessageSelection all = new MessageSelection(new TimeRange(NOON, minute(5)), null, null, null);
+        assertThat(queries.series(all, new Measure("load", SeriesKind.LEVEL, null, null, null), HOURS, day(1))
+                        .steps())
+                .extracting("mean", "seconds")
+                .containsExactly(tuple(5.0, 300.0));
+        assertThat(valuesAt(minute(2))).containsExactly("{\"load\":5}");
+    }
+
     private List<Step> levelOfAll(Instant from, Instant to, @Nullable Duration maxAge) throws HistoryException {
         MessageSelection all = new MessageSelection(new TimeRange(from, to), null, null, null);
         return queries.series(all, new Measure(".", SeriesKind.LEVEL, maxAge, null, null), HOURS, day(1))
