@@ -59,11 +59,17 @@ public record FeedListing(
      *     with any of the values that the mapping reads
      */
     public static FeedListing of(RowMapping mapping, byte[] answer, long now) throws UnusableException {
-        return of(mapping, List.of(answer), now);
+        return of(mapping, List.of(answer), Set.of(), now);
     }
 
-    /** Applies a mapping to each page of an answer, like {@link #of(RowMapping, byte[], long)}. */
-    public static FeedListing of(RowMapping mapping, List<byte[]> pages, long now) throws UnusableException {
+    /**
+     * Applies a mapping to each page of an answer, like {@link #of(RowMapping, byte[], long)}.
+     *
+     * @param badBefore the entities of the bad items in the last usable answer. An answer with only these items is
+     *     usable, so that the last warning of a feed can end beside an item that never has a geometry.
+     */
+    public static FeedListing of(RowMapping mapping, List<byte[]> pages, Set<String> badBefore, long now)
+            throws UnusableException {
         Derivation derivation = mapping.shared()
                 .derive(pages.stream()
                         .map(page -> new DeviceMessage("", ByteBuffer.wrap(page), "", "", now))
@@ -89,7 +95,10 @@ public record FeedListing(
             }
         }
         String first = problems.isEmpty() ? null : problems.get(0).toString();
-        if (items.isEmpty() && first != null) {
+        boolean hasNewProblem = problems.stream()
+                .map(Problem::entity)
+                .anyMatch(entity -> entity == null || !badBefore.contains(entity.value()));
+        if (items.isEmpty() && hasNewProblem) {
             throw new UnusableException("all " + problems.size() + " items are bad; " + first, /* hasList= */ true);
         }
         if (!items.isEmpty() && derivation.publications().stream().allMatch(FeedListing::isBlank)) {

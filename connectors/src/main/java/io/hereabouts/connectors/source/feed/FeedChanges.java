@@ -75,39 +75,39 @@ record FeedChanges(
     }
 
     /**
-     * Returns the messages that end items, values, or a warning in a part of its area. They must be stored before the
-     * {@link #publications} are sent, so that new ids fit into the tracker's limits, and so that no past state has an
-     * item beside its successor.
+     * Returns the messages that end items, values, or a warning in a part of its area. Kafka must acknowledge them
+     * before the {@link #publications} are sent, so that new ids fit into the tracker's limits, and so that no past
+     * state has an item beside its successor.
      */
     List<Mapped> endings(RowMapping mapping) {
-        List<Mapped> publications = new ArrayList<>();
+        List<Mapped> endings = new ArrayList<>();
         removed.forEach((key, last) -> {
             EntityId entity = EntityId.of(key.entity());
             if (mapping.retain()) {
-                publications.add(new Mapped(entity, clearing(key, last).build(), /* isNoFix= */ true));
+                endings.add(new Mapped(entity, clearing(key, last).build(), /* isNoFix= */ true));
             }
             // The latest state has no values of a message with a geofence.
             if (!forgotten.contains(key.entity()) && last.fields() != null && last.geofence() == null) {
-                publications.add(
-                        new Mapped(entity, lossOfFields(key, last.fields(), last.time()), /* isNoFix= */ true));
+                endings.add(new Mapped(entity, lossOfFields(key, last.fields(), last.time()), /* isNoFix= */ true));
             }
         });
         for (String entity : forgotten) {
             Publication forget = command(TrackerTopics.FORGET, "").build();
-            publications.add(new Mapped(EntityId.of(entity), forget, /* isNoFix= */ false));
+            endings.add(new Mapped(EntityId.of(entity), forget, /* isNoFix= */ false));
         }
-        updates.forEach(update -> addEndings(update, mapping, publications));
-        return publications;
+        VacatedAreas areas = new VacatedAreas(VacatedAreas.MAX_STEPS_PER_POLL);
+        updates.forEach(update -> addEndings(update, mapping, areas, endings));
+        return endings;
     }
 
-    private static void addEndings(ItemUpdate update, RowMapping mapping, List<Mapped> endings) {
+    private static void addEndings(ItemUpdate update, RowMapping mapping, VacatedAreas areas, List<Mapped> endings) {
         PublishedItem last = update.last();
         if (last == null) {
             return;
         }
         RetainedKey key = update.item().key();
         List<Publication> publications = new ArrayList<>();
-        for (String vacated : mapping.retain() ? update.vacatedGeofences() : List.<String>of()) {
+        for (String vacated : mapping.retain() ? update.vacatedGeofences(areas) : List.<String>of()) {
             // The item stays retained for the subscribers in its new area.
             publications.add(
                     clearing(key, last).setGeofence(vacated).setRetain(false).build());

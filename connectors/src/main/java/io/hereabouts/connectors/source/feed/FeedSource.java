@@ -159,7 +159,8 @@ final class FeedSource implements Connector {
                 List<byte[]> pages = store.first(answer.pages());
                 RowMapping mapping = before != null ? before.mapping : config.mapping();
                 mapping = mapping != null ? mapping : ReadyMappings.fitting(pages.get(0), now, config.out());
-                accept(mapping, FeedListing.of(mapping, pages, now), answer, now);
+                Set<String> badBefore = before == null ? Set.of() : before.listing.keptEntities();
+                accept(mapping, FeedListing.of(mapping, pages, badBefore, now), answer, now);
                 schedule.onAnswer(pages.get(0));
             }
         } catch (FetchException e) {

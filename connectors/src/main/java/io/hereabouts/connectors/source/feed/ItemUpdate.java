@@ -5,10 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.hereabouts.connectors.replay.FeedItem;
-import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.device.Mapping;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ClearedContent;
@@ -19,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.locationtech.jts.geom.TopologyException;
 
 /**
  * The next publication of a listed item. Times are milliseconds since 1970.
@@ -108,27 +104,13 @@ record ItemUpdate(
         return !last.geofence().equals(read.geofence()) || !Objects.equals(last.location(), location());
     }
 
-    /**
-     * Returns geofences that cover the area which the item has left. If the two areas are too complex to compare, that
-     * is the whole earlier area. The subscribers who are still inside then get the new version right after the end.
-     */
-    List<String> vacatedGeofences() {
-        if (!mayVacateArea()) {
+    /** Returns geofences that cover the area which the item has left. */
+    List<String> vacatedGeofences(VacatedAreas areas) {
+        if (last == null || !mayVacateArea()) {
             return List.of();
         }
-        String earlier = requireNonNull(requireNonNull(last).geofence());
-        try {
-            return VacatedArea.between(
-                    area(earlier, last.location()),
-                    area(requireNonNull(item.metadata().geofence()), location()));
-        } catch (IllegalArgumentException | TopologyException e) {
-            return List.of(earlier);
-        }
-    }
-
-    private static Area area(String geofence, @Nullable Location location) {
-        Geofence parsed = Mapping.parseGeofence(geofence);
-        return parsed instanceof Geofence.Around around ? around.at(requireNonNull(location)) : (Area) parsed;
+        String later = requireNonNull(item.metadata().geofence());
+        return areas.between(requireNonNull(last.geofence()), last.location(), later, location());
     }
 
     private @Nullable Location location() {

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -241,6 +242,19 @@ class PublishedItemsTest {
     }
 
     @Test
+    void shouldRemoveTheLastGoodItemBesideAnItemThatHasBeenBadBefore() throws Exception {
+        FeedListing before = listing("{id: 1}, {id: 2, lon: 500, lat: 0}");
+        apply(before, now);
+        List<byte[]> onlyBad = List.of("{\"t\": 1, \"vans\": [{\"id\": 2, \"lon\": 500, \"lat\": 0}]}".getBytes(UTF_8));
+
+        assertThatThrownBy(() -> FeedListing.of(mapping, onlyBad, Set.of("van/3"), now))
+                .hasMessageStartingWith("all 1 items are bad");
+        assertThat(apply(FeedListing.of(mapping, onlyBad, before.keptEntities(), now), now)
+                        .forgotten())
+                .containsExactly("van/1");
+    }
+
+    @Test
     void shouldKeepAnItemWhoseTopicNameCannotBeMade() throws Exception {
         poll("{id: 1, route: 7}, {id: 2}");
 
@@ -287,7 +301,7 @@ class PublishedItemsTest {
         assertThat(listing(fleet(50_000)).items()).hasSize(50_000);
         assertThatThrownBy(() -> listing(fleet(50_001))).hasMessage("each: a feed may have 50000 items");
         byte[] page = ("{\"t\": 1, \"vans\": [" + fleet(25_001).replace("id", "\"id\"") + "]}").getBytes(UTF_8);
-        assertThatThrownBy(() -> FeedListing.of(RowMapping.parseForFeed(MAPPING), List.of(page, page), now))
+        assertThatThrownBy(() -> FeedListing.of(RowMapping.parseForFeed(MAPPING), List.of(page, page), Set.of(), now))
                 .hasMessageStartingWith("each: a feed may have 50000 items");
     }
 

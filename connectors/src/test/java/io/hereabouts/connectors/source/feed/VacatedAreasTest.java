@@ -2,26 +2,30 @@ package io.hereabouts.connectors.source.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.stream.Stream;
+import net.sf.geographiclib.Geodesic;
+import net.sf.geographiclib.GeodesicData;
 import org.junit.jupiter.api.Test;
 
-class VacatedAreaTest {
+class VacatedAreasTest {
 
     private final Random random = new Random(7);
 
     @Test
     void shouldSplitTheDifferenceOfTwoDetailedOutlinesAndCoverExactlyIt() {
-        Area earlier = jaggedOutline();
-        Area later = jaggedOutline();
+        List<String> outlines = List.of(jaggedOutline(), jaggedOutline());
+        Area earlier = area(outlines.get(0));
+        Area later = area(outlines.get(1));
 
-        List<Area> vacated = between(earlier, later);
+        List<Area> vacated = between(outlines.get(0), outlines.get(1));
 
         assertThat(vacated).hasSizeGreaterThan(1);
         int inside = 0;
@@ -38,31 +42,48 @@ class VacatedAreaTest {
 
     @Test
     void shouldFindNothingIfAnAreaGrows() {
-        Location center = new Location(8, 49);
-
-        assertThat(between(new Circle(center, 0), new Circle(center, 500))).isEmpty();
-        assertThat(between(new Circle(center, 500), (Area) GeofenceCodec.read("ENVELOPE (7, 9, 50, 48)")))
-                .isEmpty();
+        assertThat(between("CIRCLE (8 49, 499)", "CIRCLE (8 49, 500)")).isEmpty();
+        assertThat(between("CIRCLE (8 49, 500)", "ENVELOPE (7, 9, 50, 48)")).isEmpty();
     }
 
     @Test
-    void shouldFindTheRingThatACircleLeavesAtTheAntimeridian() {
-        Location center = new Location(180, 0);
+    void shouldCoverTheWholeRingThatACircleLeavesAtTheAntimeridian() {
+        Area ring = Iterables.getOnlyElement(between("CIRCLE (180 0, 8000)", "CIRCLE (180 0, 5000)"));
 
-        assertThat(between(new Circle(center, 5_000), new Circle(center, 2_000)))
-                .singleElement()
-                .matches(ring -> ring.covers(new Location(179.97, 0)) && ring.covers(new Location(-179.97, 0)))
-                .matches(ring -> !ring.covers(new Location(179.99, 0)));
+        for (int azimuth = 0; azimuth < 360; azimuth++) {
+            for (int metres : List.of(4_800, 5_001, 7_999)) {
+                GeodesicData at = Geodesic.WGS84.Direct(0, 180, azimuth, metres);
+                assertThat(ring.covers(new Location(at.lon2, at.lat2))).isEqualTo(metres > 5_000);
+            }
+        }
     }
 
-    private static List<Area> between(Area earlier, Area later) {
-        return VacatedArea.between(earlier, later).stream()
-                .map(text -> (Area) GeofenceCodec.readSent(text))
+    @Test
+    void shouldGiveTheWholeEarlierAreaOnceThePollHasUsedUpItsWork() {
+        VacatedAreas areas = new VacatedAreas(1_000_000);
+
+        List<List<String>> results = Stream.generate(
+                        () -> areas.between("CIRCLE (8 49, 900)", null, "CIRCLE (8 49, 500)", null))
+                .limit(1_000)
                 .toList();
+
+        assertThat(results.get(0)).singleElement().asString().startsWith("POLYGON");
+        assertThat(results.get(999)).containsExactly("CIRCLE (8 49, 900)");
+    }
+
+    private static List<Area> between(String earlier, String later) {
+        return new VacatedAreas(VacatedAreas.MAX_STEPS_PER_POLL)
+                .between(earlier, null, later, null).stream()
+                        .map(VacatedAreasTest::area)
+                        .toList();
+    }
+
+    private static Area area(String geofence) {
+        return (Area) GeofenceCodec.readSent(geofence);
     }
 
     /** Returns a polygon that nearly reaches the size limit of a geofence. */
-    private Area jaggedOutline() {
+    private String jaggedOutline() {
         List<String> ring = new ArrayList<>();
         for (int i = 0; i < 1_500; i++) {
             double angle = 2 * Math.PI * i / 1_500;
@@ -70,6 +91,6 @@ class VacatedAreaTest {
             ring.add(String.format(
                     Locale.ROOT, "%.5f %.5f", 149 + radius * Math.cos(angle), -35 + radius * Math.sin(angle)));
         }
-        return (Area) GeofenceCodec.readSent("POLYGON ((" + String.join(", ", ring) + ", " + ring.get(0) + "))");
+        return "POLYGON ((" + String.join(", ", ring) + ", " + ring.get(0) + "))";
     }
 }
