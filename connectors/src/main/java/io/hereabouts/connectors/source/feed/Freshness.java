@@ -67,8 +67,8 @@ record Freshness(List<Limit> limits) {
 
     /**
      * Returns a warning for each rule that applies to a listed item, and whose limit the polls cannot meet. An item
-     * outside the topic filter of an aggregate's collection causes no warning. It is still refreshed for that aggregate,
-     * because another publisher can make its entity a member.
+     * outside the topic filter of an aggregate's collection causes no warning. It is still refreshed for that
+     * aggregate, because another publisher can make its entity a member.
      */
     List<String> warnings(FeedListing listing, Duration interval) {
         return limits.stream()
