@@ -91,6 +91,7 @@ nav:
           - guides/history.md
           - guides/time.md
           - guides/rules.md
+          - recipes/routes-and-ceilings.md
       - Connect your data:
           - guides/world-model.md
           - guides/replay.md
