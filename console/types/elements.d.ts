@@ -79,8 +79,8 @@ interface Controls {
     'retained-filter': HTMLInputElement;
     'rules-search': HTMLInputElement;
     search: HTMLInputElement;
+    subscribe: HTMLButtonElement;
     topic: HTMLInputElement;
-    watch: HTMLButtonElement;
 }
 
 export type ElementWithId<Id> = Id extends keyof Controls ? Controls[Id] : HTMLElement;

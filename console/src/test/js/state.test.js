@@ -8,7 +8,7 @@ const loaded = { ...state };
 
 describe('state.js', () => {
     it('should restore the state from a link, but not start its subscription', () => {
-        assert.deepEqual([loaded.view, loaded.topic, loaded.qos, loaded.live], ['live', 'linked', '1', '']);
+        assert.deepEqual([loaded.view, loaded.topic, loaded.qos, loaded.live], ['subscribe', 'linked', '1', '']);
     });
 
     it('should end the running subscription when a link changes it', async () => {
@@ -24,8 +24,8 @@ describe('state.js', () => {
     });
 
     it('should write neither defaults nor the running subscription to the URL', () => {
-        update({ view: 'build', topic: '#', live: '1' });
-        assert.equal(location.hash, '#view=build');
+        update({ view: 'world', topic: '#', live: '1' });
+        assert.equal(location.hash, '#view=world');
     });
 
     it('should call a listener at once, and then only if one of its keys changes', () => {

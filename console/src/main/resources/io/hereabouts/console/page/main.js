@@ -18,12 +18,10 @@ async function enter() {
 /** Returns the views that work with the user's permissions and grants. The first one is the default. */
 function usableViews() {
     const { readState, readWorld, writeWorld, administer } = session.permissions;
-    const subscribes = session.topicFilters.length > 0;
     const isUsable = {
         now: readState,
         world: readWorld || writeWorld,
-        live: subscribes,
-        build: subscribes || (readWorld && !session.embedded),
+        subscribe: session.topicFilters.length > 0 || (readWorld && !session.embedded),
         rules: administer,
         operations: administer,
     };
@@ -89,8 +87,8 @@ async function start() {
         import('./now/now.js'),
         import('./world/world.js'),
         session.permissions.writeWorld && import('./world/import.js'),
-        views.includes('build') && import('./builder/builder.js'),
-        views.includes('live') && import('./live/live.js'),
+        views.includes('subscribe') && import('./builder/builder.js'),
+        session.topicFilters.length > 0 && import('./live/live.js'),
         views.includes('rules') && import('./rules/rules.js'),
         views.includes('operations') && import('./operations/operations.js'),
     ]);

@@ -35,7 +35,7 @@ final class Tutorials implements AutoCloseable {
         importExample("city/sensors.csv", 12);
         addAggregate();
         selectSensors();
-        browser.press("body", "Watch it live");
+        browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
 
         reader.followUntil("## 6. Find the rush hour");
@@ -43,7 +43,6 @@ final class Tutorials implements AutoCloseable {
         browser.sees("#messages", "sensor/101", "sensor/102", "sensor/103", "sensor/104");
         assertThat(browser.text("#messages")).doesNotContain("sensor/109");
         browser.press("#field", "speed");
-        browser.press("nav", "Build");
         browser.press("aside .history", "Record sensor/#");
         browser.press(FORM, "Save");
         browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
@@ -89,7 +88,7 @@ final class Tutorials implements AutoCloseable {
     }
 
     private void selectSensors() {
-        browser.press("nav", "Build");
+        browser.press("nav", "Subscribe");
         browser.press("#form", "Add stage");
         browser.type("#stage-0 [placeholder^='Search for an entity']", "Old Town", Keys.ENTER);
         browser.sees("#stage-0 .chip", "relation/1");

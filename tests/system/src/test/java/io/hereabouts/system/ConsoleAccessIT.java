@@ -103,14 +103,14 @@ class ConsoleAccessIT {
         browser.sees("#now-list", "van/1");
 
         logInAgain("customer");
-        assertThat(tabs()).containsExactly("Now", "Build", "Live");
+        assertThat(tabs()).containsExactly("Now", "Subscribe");
         browser.press("#now-list", "van/1");
         browser.press("#inspector", "Test a message");
         browser.sees("body", "Events", "History", "Why not?");
         assertThat(browser.text("body")).doesNotContain("permission", "Publish", "Forget");
 
         logInAgain("admin");
-        assertThat(tabs()).containsExactly("Now", "World", "Build", "Live", "Rules", "Operations");
+        assertThat(tabs()).containsExactly("Now", "World", "Subscribe", "Rules", "Operations");
         assertThat(acceptsFiles()).isTrue();
         // A request that is under way during a logout gets the status 401.
         assertThat(browser.errors()).allMatch(error -> error.contains("401"));
@@ -130,7 +130,7 @@ class ConsoleAccessIT {
         logIn("admin");
         browser.sees("#inspector", MARKUP);
         browser.seesOnMap(ROAD);
-        browser.press("nav", "Live");
+        browser.press("nav", "Subscribe");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         move("0.002");

@@ -320,7 +320,7 @@ class ConsolePageIT {
         await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                 .anyMatch(gauge -> gauge.value() > 0));
         browser.setTimeZone("Europe/Oslo");
-        openAs("admin", "Live");
+        openAs("admin", "Subscribe");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         String payload = "{\"last_reported\": 1691740800, \"due\": \"2023-08-11T09:30:00Z\"}";
@@ -377,7 +377,7 @@ class ConsolePageIT {
 
     @Test
     void shouldBuildTwoStagesByClickingAndShowWhatIsPublishedInThem() {
-        openAs("admin", "Build");
+        openAs("admin", "Subscribe");
         browser.sees(0.02, -0.005, ROAD);
         browser.press("#form", "Add stage");
         browser.click(0, 0.005);
@@ -391,7 +391,7 @@ class ConsolePageIT {
         browser.reloadWith("dwithin");
         browser.sees(0.015, -0.0043, STAGE_1);
 
-        browser.press("body", "Watch it live");
+        browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         publish("traffic", "{\"speed\": 11}", "entity", "sensor/far");
         publish("traffic", "{\"speed\": 57}", "entity", "sensor/near");
@@ -412,14 +412,14 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldDrawAGeofenceAndShowAVehicleEnterIt() {
-        openAs("admin", "Build");
+        openAs("admin", "Subscribe");
         browser.press("#geofence", "Circle");
         browser.click(0.01, -0.02);
         browser.point(0.0157, -0.02);
         browser.sees("#tool", "Radius 6", " m");
         browser.click(0.0157, -0.02);
         browser.press("#form", "enter");
-        browser.press("body", "Watch it live");
+        browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
 
         browser.click(0.012, -0.02);
@@ -431,13 +431,16 @@ class ConsolePageIT {
         browser.sees("#events", "enter area", "bus/7");
         browser.keys(Keys.ESCAPE);
         browser.sees(0.012, -0.02, Browser.VEHICLE);
+
+        browser.press("#form", "exit");
+        browser.sees("#subscribe.primary", "Subscribe");
     }
 
     @Test
     @Tag("slow")
     void shouldFollowTheJsonAndTheFormAndCopyACommandThatRuns() {
-        openAs("admin", "Build");
-        browser.follow(url + "#view=build&map=14_10_20");
+        openAs("admin", "Subscribe");
+        browser.follow(url + "#view=subscribe&map=14_10_20");
         browser.type("#json", "{\"stages\": [{\"references\": [\"zone/9\"], \"categories\": [\"road\"]}]}");
         browser.sees("#editor .wrong", "references");
         browser.sees("#stage-0 .error:not(:empty)", "zone/9");
@@ -504,7 +507,7 @@ class ConsolePageIT {
     @Test
     void shouldKeepValuesAndColorsAfterAHeartbeatAndShowTheAgeOfEachField() {
         String earlier = Instant.now().minus(Duration.ofMinutes(150)).toString();
-        openAs("admin", "Live");
+        openAs("admin", "Subscribe");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         fix("van/1", "POINT (0.02 0.02)", earlier, "{\"load\": 400, \"" + MARKUP + "\": 1, \"fault\": 7}");
@@ -723,7 +726,7 @@ class ConsolePageIT {
         browser.click(-0.02, -0.02);
         browser.hasUrlWith("map=16_");
 
-        openAs("admin", "Live");
+        openAs("admin", "Subscribe");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         publish("sums", "{\"speed\": 8000}", "entity", "park/1");
@@ -900,7 +903,7 @@ class ConsolePageIT {
                 "user-property",
                 "event-time",
                 "2020-05-04T12:00:00Z");
-        openAs("admin", "Live");
+        openAs("admin", "Subscribe");
         browser.type("#topic", stack.name("old/#"), Keys.ENTER);
         browser.sees("#messages", "old/1", "retained", "May 2020");
     }
@@ -915,7 +918,7 @@ class ConsolePageIT {
         browser.click(0.03, 0);
         browser.click(0.03, 0.012);
         browser.keys(Keys.ESCAPE);
-        browser.press("nav", "Build");
+        browser.press("nav", "Subscribe");
         browser.press("nav", "World");
         browser.click(0.02, 0.012);
         browser.press("#tool", "Finish");
@@ -965,7 +968,7 @@ class ConsolePageIT {
         browser.type("#search", "img");
         browser.press("#found", "<img");
         browser.sees("#inspector", MARKUP, "note " + MARKUP);
-        browser.press("nav", "Live");
+        browser.press("nav", "Subscribe");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
         publish("topic " + MARKUP, "payload " + MARKUP, "name " + MARKUP, "value " + MARKUP);
@@ -975,7 +978,7 @@ class ConsolePageIT {
 
     @Test
     void shouldSubscribeByALinkOnlyAfterAClick() {
-        openAs("admin", "Live");
+        openAs("admin", "Subscribe");
         browser.follow("about:blank");
         // The first link loads the page, and the second link changes only the fragment.
         for (String topic : List.of("loaded", "changed")) {
@@ -1057,7 +1060,7 @@ class ConsolePageIT {
     @Test
     @Tag("slow")
     void shouldSayWhatAUserLacks() {
-        openAs("guest", "Live");
+        openAs("guest", "Subscribe");
         browser.type("#topic", "#", Keys.ENTER);
         browser.sees("#live-error", "not authorized");
         browser.sees(0.02, -0.005, BACKGROUND);

@@ -333,7 +333,7 @@ class LimitedLoginIT {
             browser.sees("#inspector .visits", OWN, "van/alice/2");
             assertThat(browser.text("body")).doesNotContain("rival", "lacks", "no latest state");
 
-            browser.press("nav", "Live");
+            browser.press("nav", "Subscribe");
             browser.press("#subscription", "Subscribe");
             browser.sees("#live-status", "Subscribed");
             browser.sees("#logout", "Log out");

@@ -1,4 +1,5 @@
-// The Build view: a form that edits the subscription in the page's state, and a map preview of the entities it selects.
+// The form of the Subscribe view, which edits the subscription in the page's state, and a map preview of the entities
+// that the subscription selects.
 
 import { ApiError, getEntity, latest, post, session, settled } from '../common/api.js';
 import { chartNeighborhood } from './buildhistory.js';
@@ -487,7 +488,7 @@ const evaluate = latest(
         const open = firstOpenStage(draft);
         const descriptor = open < 0 ? draft.neighborhood : open > 0 && { stages: stages().slice(0, open) };
         const properties = open < 0 ? userProperties() : { geofence: userProperties().geofence };
-        $('watch').disabled = open >= 0;
+        $('subscribe').disabled = open >= 0;
         const [resolution, constraint] = await Promise.all([
             settled(descriptor && session.permissions.readWorld ? post('resolve', descriptor, signal) : undefined),
             settled(post('constraint', { properties, location: state.location || null }, signal)),
@@ -511,7 +512,7 @@ render();
 watch(['json', 'location'], () => {
     if (state.json === JSON.stringify(draft)) return evaluate();
     draft = subscription();
-    if (state.view === 'build') use(null);
+    if (state.view === 'subscribe') use(null);
     render();
 });
 worldChanged.listen(() => evaluate());
@@ -519,5 +520,3 @@ $('json').addEventListener('input', (event) => {
     isPasted = event instanceof InputEvent && isPaste(event) && $('json').ariaInvalid === 'false';
     evaluate();
 });
-$('watch').hidden = session.topicFilters.length === 0;
-$('watch').onclick = () => update({ view: 'live', live: '1' });

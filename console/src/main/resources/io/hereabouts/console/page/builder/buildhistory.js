@@ -1,4 +1,4 @@
-// The history in the Build view: the chart of a field over all members of the neighborhood.
+// The history in the Subscribe view: the chart of a field over all members of the neighborhood.
 
 import { documentOf, get, request, session } from '../common/api.js';
 import { fieldChart } from '../history/chart.js';
@@ -57,7 +57,7 @@ async function load(range, signal) {
     return answer && { recording: answer.recording, hasData: answer.series.length > 0, topics };
 }
 
-const restart = () => (neighborhood && state.view === 'build' ? section.start() : section.stop());
+const restart = () => (neighborhood && state.view === 'subscribe' ? section.start() : section.stop());
 
 /**
  * Charts a neighborhood that the server has resolved. With null, it hides the chart.
@@ -70,5 +70,5 @@ export function chartNeighborhood(next) {
     restart();
 }
 
-$('snippet').after(section.element);
+$('live').after(section.element);
 watch(['view'], restart);

@@ -1,4 +1,4 @@
-// The rules by which the Build view's form changes a subscription. The functions modify the draft that they are given.
+// The rules by which the form changes a subscription. The functions modify the draft that they are given.
 
 import { required } from '../common/values.js';
 

@@ -1,4 +1,4 @@
-// The JSON editor next to the Build view's form, with syntax highlighting and a mark at the position of an error.
+// The JSON editor next to the Subscribe view's form, with syntax highlighting and a mark at the position of an error.
 
 import { $, fill, h } from '../common/dom.js';
 import { formatJson, nearest, parseSubscription, tokensOf } from './jsontext.js';

@@ -1,4 +1,4 @@
-// Formats, splits and parses the text of the Build view's JSON editor.
+// Formats, splits and parses the text of the Subscribe view's JSON editor.
 
 /** @import { Draft } from './draft.js' */
 

@@ -76,8 +76,8 @@ function clear() {
 
 function close() {
     clear();
-    // The chart of the Build view uses the time range too.
-    update({ entity: '', range: state.view === 'build' ? state.range : '' });
+    // The chart of the Subscribe view uses the time range too.
+    update({ entity: '', range: state.view === 'subscribe' ? state.range : '' });
 }
 
 /**
@@ -97,7 +97,7 @@ async function entityOf(id, known, signal) {
 }
 
 /**
- * Returns the map coordinates of an entity's last fix, from the Live view's marker or else from its latest state
+ * Returns the map coordinates of an entity's last fix, from the subscription's marker or else from its latest state
  * (`known`). Returns null if the entity has no fix.
  *
  * @param {string | undefined} id
@@ -105,7 +105,7 @@ async function entityOf(id, known, signal) {
  */
 function fixOf(id, known) {
     const thing = id ? thingsInView().get(id) : null;
-    if (state.view === 'live' && thing?.isVehicle) return thing.to;
+    if (state.view === 'subscribe' && thing?.isVehicle) return thing.to;
     return known?.properties.fixTime && known.geometry?.type === 'Point'
         ? ol.proj.fromLonLat(known.geometry.coordinates)
         : null;

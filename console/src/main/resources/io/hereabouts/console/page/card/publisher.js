@@ -1,5 +1,5 @@
 // The forms on a card that publish. One sends a message to the clients in an area. The other tests a message from an
-// entity or a position, and can also explain whether the Live view's subscription would receive it ("Why not?").
+// entity or a position, and can also explain whether the running subscription would receive it ("Why not?").
 
 import { post, session } from '../common/api.js';
 import { h, valuesOf } from '../common/dom.js';

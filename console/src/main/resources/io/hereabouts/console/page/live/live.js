@@ -1,5 +1,5 @@
-// The Live view: one subscription with its messages and events. At high rates, the server sends only a sample of the
-// messages.
+// The running subscription of the Subscribe view, with its messages and events. At high rates, the server sends only a
+// sample of the messages.
 
 import { ApiError, latest, liveLines, poll } from '../common/api.js';
 import { $, figures, fill, h, pairs } from '../common/dom.js';
@@ -121,9 +121,7 @@ function pause(on) {
 }
 
 function renderEvents() {
-    const hint = subscription().detect
-        ? 'None yet.'
-        : 'To see what enters and exits, edit the subscription: add a geofence and choose events.';
+    $('live-events').hidden = !subscription().detect && events.length === 0;
     fill(
         $('events'),
         events.length
@@ -136,7 +134,7 @@ function renderEvents() {
                       h('time.hint', clock(time)),
                   ),
               )
-            : h('p.hint', hint),
+            : h('p.hint', 'None yet.'),
     );
 }
 
@@ -151,7 +149,7 @@ function renderFigures({ received, omitted }) {
             'Messages / s': Math.round(rate),
             Received: received,
             'On the map': things.live.size,
-            'Left out of the list': omitted,
+            'Not listed': omitted,
         }),
     );
 }
@@ -234,17 +232,6 @@ const connect = latest(
     },
 );
 
-function summary() {
-    const { neighborhood, geofence, detect, 'content-filter': filter } = subscription();
-    const parts = [
-        neighborhood && `Neighborhood of ${count(neighborhood.stages?.length, 'stage')}`,
-        geofence && 'Geofence',
-        detect && 'Events',
-        filter && 'Content filter',
-    ];
-    return parts.filter(Boolean).join(' · ') || 'From everywhere';
-}
-
 const entered = () => ({ topic: $('topic').value, qos: $('qos').value });
 const isRunning = () => state.live !== '' && entered().topic === state.topic && entered().qos === state.qos;
 const renderButton = () =>
@@ -261,18 +248,15 @@ $('subscription').onsubmit = (event) => {
     fill($('live-error'));
     update({ ...entered(), live: isRunning() ? '' : '1' });
 };
-$('edit').onclick = () => update({ view: 'build' });
 $('pause').onclick = () => pause(!paused);
 $('message-filter').oninput = renderMessages;
 // The list pauses when a message gets the focus, so that the message does not scroll away while the user reads it.
 $('messages').addEventListener('focusin', () => pause(true));
 
+// An edit ends the subscription, because each keystroke would otherwise send a SUBSCRIBE with half of a filter.
 watch(['json'], () => {
-    if (state.view === 'build') {
-        things.live.clear();
-        update({ live: '' });
-    }
-    fill($('summary'), summary());
+    things.live.clear();
+    update({ live: '' });
     renderEvents();
 });
 watch(['live', 'topic', 'qos', 'json', 'location'], () => {
@@ -281,5 +265,6 @@ watch(['live', 'topic', 'qos', 'json', 'location'], () => {
     connect();
 });
 // The map's labels show ages, so they are repainted every second even when no subscription is running.
-poll(1000, () => state.view === 'live' && !liveClient && repaint());
+poll(1000, () => state.view === 'subscribe' && !liveClient && repaint());
 renderMessages();
+$('live').hidden = false;

@@ -86,7 +86,7 @@ function draw(messages, note) {
 export const standingAt = (at) =>
     source.getFeaturesAtCoordinate(ol.proj.fromLonLat(at)).map((feature) => feature.get('message'));
 
-const isWanted = () => shownTime == null && ['now', 'world', 'live'].includes(state.view);
+const isWanted = () => shownTime == null && ['now', 'world', 'subscribe'].includes(state.view);
 
 async function load() {
     if (!isWanted()) return draw([]);

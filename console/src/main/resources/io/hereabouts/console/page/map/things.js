@@ -110,7 +110,7 @@ export const things = { now: new Map(), live: new Map() };
  * @returns {Map<string, Thing>}
  */
 export function thingsInView() {
-    if (state.view === 'live') return things.live;
+    if (state.view === 'subscribe') return things.live;
     return state.view === 'now' || state.view === 'world' ? things.now : new Map();
 }
 

@@ -65,7 +65,7 @@ function deviceRule({ rule, entity, location, missing, derived }) {
  * @param {Publication} publication
  */
 export async function whyNot(client, publication) {
-    if (!client) throw new Error('Subscribe under Live first, to test whether that subscription gets a message.');
+    if (!client) throw new Error('Start a subscription first, to test whether that subscription gets a message.');
     const { verdict, subscriptions, deviceRule: rule } = await post('explain', { client, ...publication });
     const [colour, headline] = OUTCOMES[verdict.outcome];
     const omitted = subscriptions.length - MAX_SUBSCRIPTIONS;
