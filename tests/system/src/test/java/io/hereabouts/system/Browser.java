@@ -251,16 +251,23 @@ public final class Browser implements AutoCloseable {
 
     /** Waits until the map shows this color at the position. */
     void sees(double lon, double lat, String rgb) {
-        eventually(() -> {
-            Point at = pixel(lon, lat);
-            // Only this pixel is captured, because encoding and decoding the whole window is slow.
-            Map<String, Object> clip = Map.of("x", at.x, "y", at.y, "width", 1, "height", 1, "scale", 1);
-            Object png = driver.executeCdpCommand("Page.captureScreenshot", Map.of("clip", clip))
-                    .get("data");
-            BufferedImage pixel =
-                    ImageIO.read(new ByteArrayInputStream(OutputType.BYTES.convertFromBase64Png(String.valueOf(png))));
-            assertThat("#%06x".formatted(pixel.getRGB(0, 0) & 0xFFFFFF)).isEqualTo(rgb);
-        });
+        eventually(() -> assertThat(colorAt(lon, lat)).isEqualTo(rgb));
+    }
+
+    /** Waits until the map shows another color than this at the position. */
+    void seesNo(double lon, double lat, String rgb) {
+        eventually(() -> assertThat(colorAt(lon, lat)).isNotEqualTo(rgb));
+    }
+
+    private String colorAt(double lon, double lat) throws IOException {
+        Point at = pixel(lon, lat);
+        // Only this pixel is captured, because encoding and decoding the whole window is slow.
+        Map<String, Object> clip = Map.of("x", at.x, "y", at.y, "width", 1, "height", 1, "scale", 1);
+        Object png = driver.executeCdpCommand("Page.captureScreenshot", Map.of("clip", clip))
+                .get("data");
+        BufferedImage pixel =
+                ImageIO.read(new ByteArrayInputStream(OutputType.BYTES.convertFromBase64Png(String.valueOf(png))));
+        return "#%06x".formatted(pixel.getRGB(0, 0) & 0xFFFFFF);
     }
 
     /** Waits until any pixel of the map has this color. */

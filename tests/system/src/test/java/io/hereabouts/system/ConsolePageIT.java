@@ -1091,10 +1091,19 @@ class ConsolePageIT {
 
         browser.follow(url + "#entity=truck/9&map=14_0_0");
         browser.sees(0.012, 0.008, Browser.VEHICLE);
-        browser.find("#inspector .track input").sendKeys(Keys.HOME, Keys.ARROW_RIGHT);
-        browser.sees("#inspector .readout", "08:05:00", "speed 0");
+        browser.press("#inspector .visits", "08:05:00");
+        browser.sees("#timeline .caption", "The past: 21 Mar 2017, 08:05:00");
+        browser.sees("#inspector .reading", "speed\n0");
         // The marker has left the end of the track.
         browser.sees(0.0203, -0.02, BACKGROUND);
+        browser.sees(0.012, 0.008, Browser.VEHICLE);
+        assertThat(browser.evaluate("document.querySelectorAll('[type=range]').length"))
+                .isEqualTo("1");
+        browser.press("#inspector .track", "08:00:00");
+        browser.sees("#timeline .caption", "08:00:00");
+        browser.seesNo(0.012, 0.008, Browser.VEHICLE);
+        browser.press("#timeline", "Back to now");
+        browser.sees(0.012, 0.008, Browser.VEHICLE);
         browser.press("#inspector .range", "‹");
         browser.sees("#inspector .history", "was not recorded");
         browser.press("#inspector .range", "›");

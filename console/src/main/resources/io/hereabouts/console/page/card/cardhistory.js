@@ -7,11 +7,12 @@ import { fill, h, help, patch } from '../common/dom.js';
 import { historySection } from '../history/history.js';
 import { formatRange } from '../history/range.js';
 import { measuresOf } from '../history/series.js';
-import { pastShown, rulesSaved } from '../common/signals.js';
-import { replace, watch } from '../common/state.js';
+import { rulesSaved, timeShown } from '../common/signals.js';
+import { replace, update, watch } from '../common/state.js';
 import { newestFixTime } from '../map/things.js';
-import { now } from '../common/time.js';
-import { trackSlider } from '../history/track.js';
+import { now, shownTime } from '../common/time.js';
+import { seek } from '../now/timeline.js';
+import { trackSection } from '../history/track.js';
 import { required } from '../common/values.js';
 import { loadPresence, loadVisits } from '../history/visits.js';
 
@@ -33,22 +34,26 @@ let subject = null;
 let mayReveal = false;
 
 const visits = h('div.stack.visits');
-const chart = fieldChart(
-    () => section.reload(),
-    (time) => track.seek(time),
-);
-const track = trackSlider((time) => {
-    chart.mark(time);
-    section.setMoment(time);
-    if (time != null) pastShown.emit();
-});
+const chart = fieldChart(() => section.reload(), goTo);
+const track = trackSection(goTo);
 const section = historySection(h('h3', 'History', help('docs/guides/history.md')), {
     elements: [track.element, chart.element, visits],
     newest,
     load,
     clear,
-    rewind: () => track.seek(null),
 });
+
+/**
+ * Shows the whole map at a time, which only the Now view can do.
+ *
+ * @param {number} time
+ */
+function goTo(time) {
+    if (!session.permissions.readState) return;
+    update({ view: 'now' });
+    seek(time);
+    track.keepInView(time);
+}
 
 function clear(isNewEntity = false) {
     track.clear();
@@ -125,7 +130,10 @@ async function load(range, signal) {
     if (!measures.size) chart.clear(true);
 
     const isVehicle = !isFixed && (fixes.length > 0 || known?.fixTime !== null);
-    const actions = { open: opener(range), seek: track.element.hidden ? undefined : track.seek };
+    const actions = {
+        open: opener(range),
+        seek: track.element.hidden || !session.permissions.readState ? undefined : goTo,
+    };
     const visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
     signal.throwIfAborted();
     patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);
@@ -149,8 +157,6 @@ export function showHistory(next, zoom = false) {
     return section.element;
 }
 
-/** Shows the vehicle at its latest position again, after the slider has moved it. */
-export const showPresent = () => track.seek(null);
-
+timeShown.listen(() => chart.mark(shownTime));
 watch(['range'], () => (mayReveal = true));
 rulesSaved.listen(() => (mayReveal = track.element.hidden));

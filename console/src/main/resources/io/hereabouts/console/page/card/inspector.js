@@ -4,14 +4,14 @@
 import { activity, stateOf } from './activity.js';
 import { alertsOf } from './alerts.js';
 import { getEntity, latest, pollShown, session, statusOf } from '../common/api.js';
-import { showHistory, showPresent } from './cardhistory.js';
+import { showHistory } from './cardhistory.js';
 import { choices } from '../map/choices.js';
 import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
 import { editButton } from '../world/drawing.js';
 import { forgetButton } from './forget.js';
 import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
 import { movePublisher, publisher, sender } from './publisher.js';
-import { editStarted, mapClicked, pastShown, timeShown, worldChanged } from '../common/signals.js';
+import { editStarted, mapClicked, timeShown, worldChanged } from '../common/signals.js';
 import { standingHere } from './standing.js';
 import { state, update, watch } from '../common/state.js';
 import { isOnCrowd, MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
@@ -130,7 +130,6 @@ function followButton() {
     const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
     button.onclick = () => {
         button.ariaPressed = String(button.ariaPressed !== 'true');
-        showPresent();
         refresh();
     };
     return button;
@@ -253,7 +252,6 @@ function stopFollowing() {
 }
 
 map.on('pointerdrag', stopFollowing);
-pastShown.listen(stopFollowing);
 
 /**
  * @param {AbortSignal} signal

@@ -46,9 +46,6 @@ export const mapClicked = new Signal();
  */
 export const timeShown = new Signal();
 
-/** The slider of a track shows the vehicle at an earlier position. */
-export const pastShown = new Signal();
-
 /** The page has read the rules or their status. */
 export const rulesLoaded = new Signal();
 

@@ -268,6 +268,7 @@ export function fieldChart(changed, clicked) {
         chosenKinds.set(shownField, kinds.value);
         changed();
     };
+    plot.over.onmouseleave = () => mark(marked);
     plot.over.onclick = ({ offsetX }) => clicked?.(plot.posToVal(offsetX, 'x'));
     return { element, load, mark, clear };
 }

@@ -5,9 +5,9 @@ import { latest, session } from '../common/api.js';
 import { button, h, patch } from '../common/dom.js';
 import { formatRange, parseRange, rangeAround, rangePicker } from './range.js';
 import { isBehind, recordingNotices, withStoredRules } from './recording.js';
-import { rulesSaved } from '../common/signals.js';
+import { rulesSaved, timeShown } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
-import { now } from '../common/time.js';
+import { now, shownTime } from '../common/time.js';
 
 /** @import { Range } from './range.js' */
 /** @import { Coverage } from './recording.js' */
@@ -19,7 +19,6 @@ import { now } from '../common/time.js';
  * @property {(range: Range, signal: AbortSignal) => Promise<Coverage | null>} load fetches and shows the content, and
  *     returns null if none of it depends on a history rule
  * @property {() => unknown} clear removes content that belongs to another range
- * @property {() => unknown} [rewind] is called when the range has changed, or the user has pressed "Latest"
  */
 
 const MIN_PAUSE_MILLIS = 2000;
@@ -36,17 +35,12 @@ const PAUSE_FACTOR = 10;
  */
 export function historySection(title, content) {
     let newest = now();
-    /** @type {number | null} */
-    let moment = null;
     let shown = '';
     /** @type {number | undefined} */
     let timer;
-    const picker = rangePicker(() => moment ?? newest);
+    const picker = rangePicker(() => shownTime ?? newest);
     const notices = h('div.stack', { role: 'status' });
-    const reset = button('button.link', 'Latest', () => {
-        content.rewind?.();
-        replace({ range: '' });
-    });
+    const reset = button('button.link', 'Latest', () => replace({ range: '' }));
     const zone = h('span.hint', `times in ${Intl.DateTimeFormat().resolvedOptions().timeZone}`);
     const element = h(
         'section.stack.history',
@@ -59,16 +53,9 @@ export function historySection(title, content) {
         ],
     );
 
-    /** @param {number | null} time the time that the user is looking at, or null for the present */
-    function setMoment(time) {
-        moment = time;
-        reset.hidden = !state.range && moment == null;
-    }
-
     function currentRange() {
         const range = parseRange(state.range) ?? rangeAround(newest);
         if (formatRange(range) === shown) return range;
-        if (shown) content.rewind?.();
         shown = formatRange(range);
         element.ariaBusy = 'true';
         picker.show(range);
@@ -87,8 +74,7 @@ export function historySection(title, content) {
         clearTimeout(timer);
         if (element.hidden || !element.isConnected || document.hidden || !session.permissions.readHistory) return;
         const begin = performance.now();
-        // A vehicle's next day must not replace the track while the user is moving along it.
-        const time = moment ?? (await content.newest(signal));
+        const time = shownTime ?? (await content.newest(signal));
         signal.throwIfAborted();
         newest = time;
         const range = currentRange();
@@ -127,10 +113,14 @@ export function historySection(title, content) {
 
     watch(['range'], () => {
         if (state.range && !element.hidden) currentRange();
-        setMoment(moment);
+        reset.hidden = !state.range;
         refresh();
+    });
+    // Unless the user has chosen a range, the history shows the day that the map shows.
+    timeShown.listen(() => {
+        if (!state.range && formatRange(rangeAround(shownTime ?? now())) !== shown) refresh();
     });
     rulesSaved.listen(() => refresh());
     document.addEventListener('visibilitychange', () => refresh());
-    return { element, start, stop, reload, setMoment };
+    return { element, start, stop, reload };
 }

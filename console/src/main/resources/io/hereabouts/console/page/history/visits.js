@@ -83,7 +83,7 @@ export async function loadVisits(role, id, range, { open, seek }, signal) {
         seek
             ? h(
                   'button.link',
-                  { onclick: () => seek(Date.parse(at)), title: `Show the position at ${clock(at)}` },
+                  { onclick: () => seek(Date.parse(at)), title: `Show the map at ${clock(at)}` },
                   shortClock(at, range),
               )
             : h('time', { title: clock(at) }, shortClock(at, range));

@@ -6,11 +6,11 @@ import { $, findAll, h } from '../common/dom.js';
 import { offerFields, showLegends, valueText } from './legend.js';
 import { map } from './map.js';
 import { colourPlaces, hasShape } from './places.js';
-import { aggregateOf, fieldsOf, numbersOf, numbersOfEntity, readingsOf } from '../common/readings.js';
+import { aggregateOf, numbersOf, numbersOfEntity, readingsOf } from '../common/readings.js';
 import { parseLimits, rampColour, scaleOf } from '../common/scale.js';
 import { state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
-import { age, CLOCK, shownNow, shownTime } from '../common/time.js';
+import { age, shownNow, shownTime } from '../common/time.js';
 import { required } from '../common/values.js';
 
 /** @import { Overview } from '#api' */
@@ -18,7 +18,6 @@ import { required } from '../common/values.js';
 /** @import { Extent } from 'ol/extent.js' */
 /** @import { Pixel } from 'ol/pixel.js' */
 /** @import { Scale } from '../common/scale.js' */
-/** @import { Fix } from '../history/fixes.js' */
 
 /**
  * @typedef {object} Thing
@@ -146,17 +145,7 @@ let aggregatedNow;
  */
 const isPlain = () => state.view === 'world';
 
-/**
- * The marker that replaces a vehicle's own while the slider of its track is in use.
- *
- * @type {Thing | null}
- */
-let past = null;
-
-const shown = () =>
-    [...thingsInView().values()]
-        .filter(({ id, isVehicle }) => id !== past?.id && (isVehicle || !isPlain()))
-        .concat(past ?? []);
+const shown = () => [...thingsInView().values()].filter(({ isVehicle }) => isVehicle || !isPlain());
 
 const shownCrowd = () => (thingsInView() === things.now && (crowd?.isVehicle || !isPlain()) ? crowd : null);
 
@@ -166,24 +155,6 @@ export const hasThingsNow = () => things.now.size > 0 || crowd != null;
 /** Returns the time of the newest fix that the Now view has in view, or 0. */
 export const newestFixTime = () =>
     Math.max(crowd?.time || 0, ...[...things.now.values()].map((thing) => (thing.isVehicle && thing.time) || 0));
-
-/**
- * Shows a vehicle at a recorded fix instead of its latest position. With null, it shows the latest position again.
- *
- * @param {{id: string, fix: Fix, before?: Fix} | null} vehicle
- */
-export function showPast(vehicle) {
-    past = null;
-    if (vehicle) {
-        const { id, fix, before = fix } = vehicle;
-        const [from, to] = [before, fix].map(({ position }) => ol.proj.fromLonLat(position));
-        const [east, north] = [to[0] - from[0], to[1] - from[1]];
-        const marker = { id, name: thingsInView().get(id)?.name, isVehicle: true, isSilent: false };
-        const motion = { from, to, changed: -Infinity, trail: [], heading: headingOf(east, north) };
-        past = { ...marker, ...motion, time: fix.time, numbers: numbersOf(fieldsOf(fix.message)) };
-    }
-    repaint();
-}
 
 /**
  * @param {number} east
@@ -490,7 +461,7 @@ function labelOf(thing) {
     const { id, name, time, value, isAlarmed, isSilent } = thing;
     if (value != null && frame.size[0] < NARROW && scales.points && isShapeOnly(thing)) return valueText(value);
     const title = name ?? id;
-    const when = id === past?.id ? CLOCK.format(time) : shownNow() - time > OLD_MILLIS && age(time);
+    const when = shownNow() - time > OLD_MILLIS && age(time);
     return [
         title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && valueText(value),

@@ -66,8 +66,12 @@ function currentSpan() {
     return SPANS.findLast(({ length }) => length >= HOUR && length <= spread) ?? SPANS[present?.isLive ? 0 : 3];
 }
 
-/** @param {number} time a time that has not come yet means the present */
-function seek(time) {
+/**
+ * Moves the slider to a time.
+ *
+ * @param {number} time a time that has not come yet means the present
+ */
+export function seek(time) {
     const at = time <= latestTime() && new Date(time).toISOString().replace('.000', '');
     replace(at ? { at, span: currentSpan().name } : { at: '' });
 }
