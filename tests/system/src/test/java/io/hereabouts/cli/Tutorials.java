@@ -129,10 +129,10 @@ final class Tutorials implements AutoCloseable {
         browser.sees("#inspector .members [title='sensor/101']", "Market Street west");
         browser.slide(Keys.HOME + Keys.ARROW_RIGHT.toString().repeat(36));
         browser.sees("#inspector .reading", "08:00:00", "21.5");
-        browser.sees("#legend .places", "21");
+        browser.sees("#legend", "All");
         browser.slide(Keys.ARROW_LEFT.toString().repeat(12));
         browser.sees("#inspector .reading", "05:00:00", "51.5");
-        browser.sees("#legend .places", "21", "52");
+        browser.sees("#legend", "All", "52");
         browser.slide(Keys.END + Keys.ARROW_LEFT.toString().repeat(2), Keys.SPACE);
         browser.sees("#timeline .caption", "4 Mar 2024, 23:00:00");
     }

@@ -643,7 +643,7 @@ class ConsolePageIT {
     }
 
     @Test
-    void shouldGivePointsAndPlacesTheirOwnScalesWithoutOutliersAndKeepARangeInTheUrl() {
+    void shouldGiveOnlySumsASecondScaleWithoutOutliersAndKeepARangeInTheUrl() {
         openAs("admin", "Now");
         String now = Instant.now().toString();
         Map.of(1, 10, 2, 20, 3, 58, 4, 999)
@@ -652,9 +652,14 @@ class ConsolePageIT {
                         "POINT (-0.02 0.0%d)".formatted(van - 1),
                         now,
                         "{\"load\": %d, \"last_reported\": %d}".formatted(load, 1_691_755_200 + van)));
+        publish("sums", "{\"load\": 58}", "entity", "road/1");
+        browser.press("#field", "load");
+        browser.sees("#legend", "All", "10", "58");
+        browser.sees(-0.02, 0.02, HIGHEST);
+        browser.sees(-0.02, -0.005, HIGHEST);
+
         publish("sums", "{\"load\": 5000}", "entity", "zone/1");
         publish("sums", "{\"load\": 2000}", "entity", "road/1");
-        browser.press("#field", "load");
         browser.sees("#legend .points", "10", "≥ 58");
         browser.sees("#legend .places", "2,000", "5,000");
         browser.sees(-0.02, 0.02, HIGHEST);

@@ -55,6 +55,23 @@ export function scaleOf(values, [from, to] = [undefined, undefined], earlier = n
 }
 
 /**
+ * Returns the largest absolute value, or 0 if there are no values.
+ *
+ * @param {number[]} values
+ */
+export const magnitude = (values) => values.reduce((largest, value) => Math.max(largest, Math.abs(value)), 0);
+
+/**
+ * Returns whether the values of places are sums or counts, which would squeeze all points into one color of a shared
+ * scale. The values decide, because only an administrator may read the rules: a mean, a minimum or a maximum never
+ * exceeds its members. The factor allows for members that are not in view.
+ *
+ * @param {number[]} places
+ * @param {number} largestPoint the magnitude of the points' values
+ */
+export const areSums = (places, largestPoint) => magnitude(places) > 2 * largestPoint;
+
+/**
  * Returns the color of a value. A value beyond an end of the scale has the color of that end.
  *
  * @param {Scale} scale

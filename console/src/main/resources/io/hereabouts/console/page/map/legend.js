@@ -10,8 +10,6 @@ import { number } from '../common/values.js';
 
 /** @typedef {'points' | 'places'} Kind what a scale colors, and the key of its limits in the page's state */
 
-const TITLES = { points: 'Points', places: 'Places' };
-
 /** Whether the first aggregate that appears may choose the field for coloring. It may not once a field was chosen. */
 let mayChooseField = true;
 
@@ -33,7 +31,7 @@ export function offerFields(fields, suggest) {
     const field = mayChooseField && suggest();
     if (field) return replace({ field });
     const names = [...new Set(['', state.field, ...fields])].sort();
-    if (String(names) !== String([...$('field').options].map(({ value }) => value)))
+    if (JSON.stringify(names) !== JSON.stringify([...$('field').options].map(({ value }) => value)))
         fill(
             $('field'),
             names.map((value) => h('option', { value }, value || 'nothing')),
@@ -42,15 +40,17 @@ export function offerFields(fields, suggest) {
 }
 
 /**
- * Shows a legend for each scale that is not null.
+ * Shows a legend for each scale that is not null, or one legend if points and places share their scale.
  *
  * @param {Record<Kind, Scale | null>} scales
  * @param {Scale} [counts] the scale of the areas of a crowd's dots
  */
 export function showLegends(scales, counts) {
+    const { points, places } = scales;
     patch(
         $('legend'),
-        /** @type {Kind[]} */ (['points', 'places']).map((kind) => scales[kind] && legend(kind, scales[kind])),
+        points && legend('points', points === places ? 'All' : 'Points', points),
+        places && places !== points && legend('places', 'Places', places),
     );
     $('density').hidden = !counts;
     if (!counts) return;
@@ -61,14 +61,15 @@ export function showLegends(scales, counts) {
 
 /**
  * @param {Kind} kind
+ * @param {string} title
  * @param {Scale} scale
  */
-function legend(kind, scale) {
+function legend(kind, title, scale) {
     const isSet = parseLimits(state[kind]).some((end) => end != null);
     return h(
         `button.${kind}`,
-        { title: 'Set the range of the colors', onclick: () => edit(kind, scale) },
-        h('span', TITLES[kind], isSet && ' (fixed)'),
+        { title: 'Set the range of the colors', onclick: () => edit(kind, title, scale) },
+        h('span', title, isSet && ' (fixed)'),
         h('span', scale.hasLower && '≤ ', valueText(scale.min)),
         h('i'),
         h('span', scale.hasHigher && '≥ ', valueText(scale.max)),
@@ -97,9 +98,10 @@ function endInput(name, limit, automatic) {
  * Opens the form for the range of a scale, or closes it if it is open.
  *
  * @param {Kind} kind
+ * @param {string} title
  * @param {Scale} scale
  */
-function edit(kind, scale) {
+function edit(kind, title, scale) {
     if ($('limits').querySelector(`.${kind}`)) return fill($('limits'));
     const limits = parseLimits(state[kind]);
     const [min, max] = [endInput('min', limits[0], scale.min), endInput('max', limits[1], scale.max)];
@@ -111,7 +113,7 @@ function edit(kind, scale) {
     };
     const form = h(
         `form.${kind}`,
-        h('label', `${TITLES[kind]} from`, min.input),
+        h('label', `${title} from`, min.input),
         h('label', 'to', max.input),
         h('button.primary', 'Set'),
         button('button', 'Automatic', () => close('')),

@@ -7,7 +7,7 @@ import { offerFields, showLegends, valueText } from './legend.js';
 import { map } from './map.js';
 import { colourPlaces, hasShape } from './places.js';
 import { aggregateOf, numbersOf, numbersOfEntity, readingsOf } from '../common/readings.js';
-import { parseLimits, rampColour, scaleOf } from '../common/scale.js';
+import { areSums, magnitude, parseLimits, rampColour, scaleOf } from '../common/scale.js';
 import { state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
 import { age, shownNow, shownTime } from '../common/time.js';
@@ -133,6 +133,13 @@ let scales = { points: null, places: null };
 
 /** The last scales that had values. In the past they only widen, so that a color keeps its meaning while time moves. */
 let lastScales = scales;
+
+/**
+ * The largest magnitude of the field that any point has had, so that zooming in on a slow sensor splits no scale.
+ *
+ * @type {number | null}
+ */
+let largestPoint = null;
 
 /** @type {Crowd | null} */
 let crowd = null;
@@ -301,6 +308,26 @@ const aggregatedLive = () =>
  */
 const isShapeOnly = ({ id, isAlarmed, isSilent }) => hasShape(id) && !isAlarmed && !isSilent;
 
+/**
+ * Computes the scales from the values of points and places. Both share one scale unless the places have sums.
+ *
+ * @param {number[]} points
+ * @param {number[]} places
+ */
+function updateScales(points, places) {
+    /**
+     * @param {'points' | 'places'} kind
+     * @param {number[]} values
+     */
+    const scale = (kind, values) =>
+        scaleOf(values, parseLimits(state[kind]), shownTime == null ? null : lastScales[kind]);
+    if (points.length) largestPoint = Math.max(largestPoint ?? 0, magnitude(points));
+    const isShared = largestPoint != null && places.length > 0 && !areSums(places, largestPoint);
+    const first = scale('points', isShared ? [...points, ...places] : points);
+    scales = { points: first, places: isShared ? first : scale('places', places) };
+    lastScales = { points: scales.points ?? lastScales.points, places: scales.places ?? lastScales.places };
+}
+
 /** Updates the legends and the list of fields for coloring, and schedules a repaint of the markers. */
 export function repaint() {
     offerFields(fields, () => (thingsInView() === things.now ? aggregatedNow : aggregatedLive()));
@@ -309,18 +336,12 @@ export function repaint() {
         thing.value = state.field ? (thing.numbers ?? numbersOfEntity(thing.id)).get(state.field) : undefined;
     const many = shownCrowd();
     /** @param {boolean} ofPlaces */
-    const scale = (ofPlaces) => {
+    const valuesOf = (ofPlaces) => {
         const dots = many?.field === state.field && many.isPlace === ofPlaces ? many.dots : [];
         const coloured = isPlain() ? [] : [...all.filter(({ isPlace = false }) => isPlace === ofPlaces), ...dots];
-        const limits = parseLimits(ofPlaces ? state.places : state.points);
-        return scaleOf(
-            coloured.flatMap(({ value }) => value ?? []),
-            limits,
-            shownTime == null ? null : lastScales[ofPlaces ? 'places' : 'points'],
-        );
+        return coloured.flatMap(({ value }) => value ?? []);
     };
-    scales = { points: scale(false), places: scale(true) };
-    lastScales = { points: scales.points ?? lastScales.points, places: scales.places ?? lastScales.places };
+    updateScales(valuesOf(false), valuesOf(true));
     showLegends(scales, many?.counts);
     const places = all.filter(({ isPlace }) => isPlace);
     colourPlaces(new Map(places.map((each) => [each.id, hasScale() && each.value == null ? null : colourOf(each)])), {
@@ -603,6 +624,7 @@ function disc(x, y, radius, alpha) {
 }
 
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
+watch(['field'], () => (largestPoint = null));
 watch(['view', 'field', 'points', 'places'], () => (lastScales = { points: null, places: null }));
 watch(['view', 'field', 'points', 'places', 'labels', 'entity'], () => {
     $('labels').checked = state.labels !== '';
