@@ -61,7 +61,7 @@ async function start() {
     if (session.permissions.administer) void compareSecurity();
     const nav = required(document.querySelector('nav'));
     const tabs = [...nav.querySelectorAll('button')];
-    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', range: '' })));
+    tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', follow: '', range: '' })));
     const views = usableViews();
     tabs.forEach((tab) => (tab.hidden = !views.includes(tab.value)));
     $('user').textContent = session.user ?? '';

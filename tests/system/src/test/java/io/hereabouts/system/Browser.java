@@ -144,7 +144,7 @@ public final class Browser implements AutoCloseable {
         Object frame = driver.executeScript(
                 """
                 const frame = document.createElement('iframe');
-                Object.assign(frame, {src: arguments[0], width: 900, height: 700});
+                Object.assign(frame, {src: arguments[0], width: 800, height: 500});
                 document.body.append(frame);
                 return new Promise((resolve) => (frame.onload = () => resolve(frame)));
                 """,

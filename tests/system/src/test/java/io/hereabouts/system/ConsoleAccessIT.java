@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 
 /**
@@ -183,6 +184,25 @@ class ConsoleAccessIT {
             browser.press("header", "Log out");
             browser.sees("#login", "User name");
         }
+    }
+
+    @Test
+    void shouldGiveTheMapTheWholeFrameAndFollowTheVehicleInItsUrl() throws Exception {
+        start("https", CONSOLE_HOST, "/gps/", /* removesPath= */ false);
+
+        browser.openFramed(origin(SAME_SITE), url + "embed/#follow=van/1");
+        logIn("customer");
+        browser.seesLabel("van/1");
+        move("0.05");
+        await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> assertThat(browser.evaluate("location.hash"))
+                .contains("map=16_0.05_0"));
+        assertThat(browser.text("#inspector")).isEmpty();
+
+        browser.evaluate("location.hash += '&entity=van/1'");
+        browser.sees("#inspector [aria-pressed=true]", "Follow");
+        assertThat(browser.find("#map").getSize()).isEqualTo(new Dimension(800, 500));
+        browser.evaluate("location.hash += '&span=1h'");
+        browser.sees("#timeline", "The present");
     }
 
     @Test

@@ -498,6 +498,7 @@ class ConsolePageIT {
         assertThat(browser.text("#inspector .reading")).contains("door.state");
         browser.press("#inspector", "Follow");
         browser.hasUrlWith("_0.02_0.01");
+        browser.hasUrlWith("follow=van%2F1");
 
         browser.back();
         browser.sees("#now-list", "van/1");

@@ -126,13 +126,10 @@ function reveal(geometry) {
     else fit(geometry.getExtent());
 }
 
-function followButton() {
-    const button = h('button', { ariaPressed: false, hidden: true }, 'Follow');
-    button.onclick = () => {
-        button.ariaPressed = String(button.ariaPressed !== 'true');
-        refresh();
-    };
-    return button;
+/** @param {string} id */
+function followButton(id) {
+    const onclick = () => update({ follow: state.follow === id ? '' : id });
+    return h('button', { ariaPressed: state.follow === id, hidden: true, onclick }, 'Follow');
 }
 
 /**
@@ -152,7 +149,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     if (zoom && geometry) reveal(geometry);
     /** @param {string} other */
     const openOther = (other) => inspect({ id: other, zoom: true });
-    card = id ? { id, entity, known, follow: followButton(), ...activity(id, entity, openOther) } : null;
+    card = id ? { id, entity, known, follow: followButton(id), ...activity(id, entity, openOther) } : null;
     const name = entity?.name;
     const area = entity?.geometry?.type.endsWith('Polygon') ? entity.id : undefined;
     const alerts = alertsOf(entity);
@@ -218,7 +215,8 @@ function show(chosen) {
  */
 export function inspect(chosen) {
     show(chosen);
-    update({ entity: requested });
+    // The map could not show another entity while it follows a vehicle.
+    update({ entity: requested, follow: chosen.zoom && requested !== state.follow ? '' : state.follow });
 }
 
 /**
@@ -241,17 +239,30 @@ const refresh = pollShown(MOVE_MILLIS, async () => {
     card.follow.hidden = false;
     movePublisher($('inspector'), lonLat(fix));
     mark(thingsInView().has(card.id) ? null : new ol.geom.Point(fix));
-    if (card.follow.ariaPressed === 'true')
-        map.getView().animate({ center: fix, duration: MOVE_MILLIS, easing: ol.easing.linear });
 });
 
 const refreshEvents = pollShown(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
 
-function stopFollowing() {
-    if (card) card.follow.ariaPressed = 'false';
-}
+/** The zoom level for a link that follows a vehicle and does not position the map. */
+const FOLLOW_ZOOM = 16;
+let mayZoom = !state.map && state.follow !== '';
 
-map.on('pointerdrag', stopFollowing);
+// Following needs no open card, so that an embedded map can show only the vehicle.
+const follow = pollShown(MOVE_MILLIS, async () => {
+    const id = state.follow;
+    if (!id || $('workspace').hidden) return;
+    const center = fixOf(id, await stateOf(id).catch(() => null));
+    if (!center || id !== state.follow) return;
+    if (mayZoom) map.getView().animate({ center, zoom: FOLLOW_ZOOM, duration: 0 });
+    else map.getView().animate({ center, duration: MOVE_MILLIS, easing: ol.easing.linear });
+    mayZoom = false;
+});
+
+map.on('pointerdrag', () => update({ follow: '' }));
+watch(['follow'], () => {
+    if (card) card.follow.ariaPressed = String(card.id === state.follow);
+    follow();
+});
 
 /**
  * @param {AbortSignal} signal

@@ -10,6 +10,7 @@ import { parseForeign } from './values.js';
 const DEFAULTS = {
     view: 'now',
     entity: '',
+    follow: '',
     at: '',
     span: '',
     range: '',

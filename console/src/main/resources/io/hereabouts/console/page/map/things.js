@@ -397,13 +397,16 @@ function colourOf({ value, isVehicle, isPlace }) {
     return scale && value != null ? rampColour(scale, value) : colour('muted');
 }
 
+/** @param {string} id */
+const isChosen = (id) => id === state.entity || id === state.follow;
+
 /**
  * Returns a marker's priority. Markers with a higher priority are painted on top, and get their labels first.
  *
  * @param {Thing} thing
  */
 const rank = ({ id, isAlarmed, isSilent, isVehicle }) =>
-    id === state.entity ? 4 : isAlarmed ? 3 : isSilent ? 2 : Number(isVehicle || hasShape(id));
+    isChosen(id) ? 4 : isAlarmed ? 3 : isSilent ? 2 : Number(isVehicle || hasShape(id));
 
 function paint() {
     const { size, pixelRatio } = frame;
@@ -438,7 +441,7 @@ function paint() {
 function paintMarker(thing, x, y, part, isCrowded, scale) {
     const { id, heading, isAlarmed, isSilent, isVehicle } = thing;
     context.fillStyle = context.strokeStyle = colourOf(thing);
-    if (id === state.entity) disc(x, y, 18, 0.25);
+    if (isChosen(id)) disc(x, y, 18, 0.25);
     if (heading != null) trail(thing.trail.slice(isCrowded ? -3 : 0), x, y, isCrowded ? 1 : 3);
     else if (part < 1) disc(x, y, 5 + 10 * part, 0.4 * (1 - part));
 
@@ -513,7 +516,7 @@ function paintLabels(markers, isCrowded) {
     const isValuedPlace = ({ id, value }) => value != null && hasShape(id);
     // Places come before alarms, whose triangles are visible without a label.
     /** @param {Thing} thing */
-    const priority = (thing) => (thing.id === state.entity ? 10 : rank(thing) + (isValuedPlace(thing) ? 3 : 0));
+    const priority = (thing) => (isChosen(thing.id) ? 10 : rank(thing) + (isValuedPlace(thing) ? 3 : 0));
     const wanted = markers
         .filter(({ x, y }) => x > 0 && x < frame.size[0] && y > 9 && y < frame.size[1] - 9)
         .filter(({ thing }) => priority(thing) >= least && (thing.value != null || !isShapeOnly(thing)))
@@ -542,7 +545,7 @@ function paintLabels(markers, isCrowded) {
         const isFree = (box) =>
             ol.extent.containsExtent([0, 0, ...frame.size], box) &&
             !obstacles.some((others) => others.some((other) => ol.extent.intersects(box, other)));
-        const box = boxes.find(isFree) ?? (thing.id === state.entity && boxes[0]);
+        const box = boxes.find(isFree) ?? (isChosen(thing.id) && boxes[0]);
         if (!box) continue;
         const [left, top] = box;
         Object.assign(context, { globalAlpha: 0.92, fillStyle: colour('surface') }).beginPath();
@@ -626,7 +629,7 @@ function disc(x, y, radius, alpha) {
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
 watch(['field'], () => (largestPoint = null));
 watch(['view', 'field', 'points', 'places'], () => (lastScales = { points: null, places: null }));
-watch(['view', 'field', 'points', 'places', 'labels', 'entity'], () => {
+watch(['view', 'field', 'points', 'places', 'labels', 'entity', 'follow'], () => {
     $('labels').checked = state.labels !== '';
     repaint();
 });

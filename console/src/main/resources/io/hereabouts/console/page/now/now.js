@@ -47,7 +47,7 @@ let events = [];
  * Whether the map may still move by itself to the largest cluster of entities. It does so at first, and whenever the
  * number of entities has doubled, as when a replay begins. This stops once a link or the user has positioned the map.
  */
-let mayFit = !state.map && !state.entity;
+let mayFit = !state.map && !state.entity && !state.follow;
 
 /** The number of entities when the map was last fitted to them. */
 let fitted = 0;

@@ -143,7 +143,8 @@ function render() {
     const { name, length, step } = currentSpan();
     const time = wantedTime();
     placeEnd();
-    element.hidden = state.view !== 'now';
+    // An embedded map keeps the whole frame, unless its URL is about the past.
+    element.hidden = state.view !== 'now' || (session.embedded && !state.at && !state.span);
     element.classList.toggle('past', shownTime != null);
     const text = shownTime == null ? 'The present' : `The past: ${zonedClock(shownTime)}`;
     // A screen reader would announce each frame.
