@@ -7,7 +7,7 @@ process.env.TZ = 'Europe/Berlin';
 const { session } = await import('#page/common/api.js');
 const { h } = await import('#page/common/dom.js');
 const { eventRow } = await import('#page/common/events.js');
-const { fetchTrack, indexAt, linesOf } = await import('#page/history/fixes.js');
+const { fetchLength, fetchTrack, indexAt, linesOf } = await import('#page/history/fixes.js');
 const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/history/range.js');
 const { filterFor, recordingNotices, withStoredRules } = await import('#page/history/recording.js');
 const { book } = await import('#page/rules/rulebook.js');
@@ -151,6 +151,15 @@ describe('fixes.js', () => {
         test.mock.method(globalThis, 'fetch', async () => Response.json({ features, next: 'more' }));
         const track = await fetchTrack('van/1', DAY);
         assert.deepEqual([track.fixes.length, track.isCut], [10, true]);
+    });
+
+    it('should add the distances that the server has measured, and omit a length beyond its limits', async (test) => {
+        const answers = [
+            Response.json({ series: [{ distance: 1000 }, { distance: 240 }] }),
+            Response.json({ error: 'too many fixes' }, { status: 422 }),
+        ];
+        test.mock.method(globalThis, 'fetch', async () => answers.shift());
+        assert.deepEqual([await fetchLength('van/1', DAY), await fetchLength('van/1', DAY)], ['1.2 km', '']);
     });
 });
 

@@ -109,12 +109,13 @@ public final class HistoryCommand {
 
     @Command(
             name = "series",
-            description = "Shows the mean, minimum and maximum of a field over time, or the increase of a counter.",
+            description = "Shows a field over time, the increase of a counter, or the distance traveled.",
             footer = {
                 "hereabouts history series van/7 --field speed --step 5m",
                 "hereabouts history series sensor/102 --field speed --weight vehicles",
                 "hereabouts history series bay/3 --field occupied --kind level --step 1h",
                 "hereabouts history series meter/5 --field kwh --kind counter --step 1d",
+                "hereabouts history series van/7 --kind distance --step 1d --since 30d",
                 "hereabouts history series --neighborhood near.json --field speed --since 7d"
             })
     static final class Series extends HistoryQuery {
@@ -130,24 +131,24 @@ public final class HistoryCommand {
 
         @Option(
                 names = "--field",
-                required = true,
                 paramLabel = "NAME",
                 description =
                         "a number or boolean in the payload, such as speed or engine.rpm; '.' for the whole payload")
-        private String field = "";
+        private @Nullable String field;
 
         @Option(
                 names = "--kind",
                 paramLabel = "KIND",
                 description = "sample for readings at intervals (default), level for a value that holds until the next"
-                        + " (default for results of aggregates), or counter for a meter")
+                        + " (default for results of aggregates), counter for a meter, or distance for the meters"
+                        + " traveled, which needs no --field")
         private @Nullable String kind;
 
         @Option(
                 names = "--max-age",
                 paramLabel = "DURATION",
                 description = "how long a level holds at most (default 1d), or how far outside the range the nearest"
-                        + " readings of a counter are searched at least (default 7d)")
+                        + " readings of a counter or a distance are searched at least (default 7d)")
         private @Nullable String maxAge;
 
         @Option(
@@ -178,6 +179,9 @@ public final class HistoryCommand {
         public Integer call() throws Exception {
             if ((entity == null) == (neighborhood == null)) {
                 throw new InputException("give either an entity id or --neighborhood");
+            }
+            if (field == null && !"distance".equals(kind)) {
+                throw new InputException("give either --field or --kind distance");
             }
             parameter("entity", entity);
             parameter("field", field);

@@ -99,6 +99,7 @@ final class HistoryTable implements Export {
             case "seconds" -> clock(Duration.ofSeconds(value.asLong()));
             case "mean" -> rounded(value, MEAN_DIGITS);
             case "increase" -> rounded(value, INCREASE_DIGITS);
+            case "distance" -> Math.round(value.asDouble()) + " m";
             case "sum" -> rounded(value, SUM_DIGITS);
             case "min", "max" -> Decimals.format(value.asDouble());
             default -> value.asText();

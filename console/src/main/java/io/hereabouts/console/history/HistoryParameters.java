@@ -94,11 +94,15 @@ record HistoryParameters(Map<String, String> values, Instant now) {
             throw new HttpStatusException(
                     400,
                     kind == SeriesKind.SAMPLE
-                            ? "maxAge: is only for the kinds level and counter"
+                            ? "maxAge: is only for the kinds level, counter and distance"
                             : "weight: is only for the kind sample");
         }
+        if (kind == SeriesKind.DISTANCE && has("field")) {
+            throw new HttpStatusException(
+                    400, "field: is not for the kind distance, which is measured along the track");
+        }
         return new Measure(
-                Request.required("field", text("field")),
+                kind == SeriesKind.DISTANCE ? "" : Request.required("field", text("field")),
                 kind,
                 number("maxAge", 1, MAX_AGE_SECONDS).map(Duration::ofSeconds).orElse(null),
                 read("filter", HistoryParameters::filter).orElse(null),

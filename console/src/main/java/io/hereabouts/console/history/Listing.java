@@ -29,6 +29,7 @@ public enum Listing {
         return switch (answer.path("kind").asText()) {
             case "level" -> List.of("time", "mean", "min", "max", "seconds");
             case "counter" -> List.of("time", "increase");
+            case "distance" -> List.of("time", "distance");
             default -> List.of(columns.split(",", -1));
         };
     }

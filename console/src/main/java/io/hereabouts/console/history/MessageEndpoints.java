@@ -13,6 +13,7 @@ import io.hereabouts.history.HistoryQueries.Presence;
 import io.hereabouts.history.Measure;
 import io.hereabouts.history.MessageSelection;
 import io.hereabouts.history.Series;
+import io.hereabouts.history.SeriesKind;
 import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.history.TrackPoint;
@@ -153,7 +154,7 @@ final class MessageEndpoints {
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> series.warning()
                 .or(() -> misspellings.ofEntity(request, "entity", entity))
-                .or(() -> Optional.of(misspellings.ofField(request, measure.field(), List.of(entity)))));
+                .or(() -> Optional.of(whyEmpty(request, measure, List.of(entity)))));
         answer.warnIfEmpty(
                 () -> series.warning().isPresent() ? Optional.empty() : otherDay(history, entity, parameters.range()));
         answer.send(coverage, pageOf(series, steps, answer));
@@ -182,9 +183,14 @@ final class MessageEndpoints {
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> members != null && members.isEmpty()
                 ? Optional.of("the neighborhood has no entities")
-                : series.warning()
-                        .or(() -> Optional.of(misspellings.ofField(request, measure.field(), resolution.selected()))));
+                : series.warning().or(() -> Optional.of(whyEmpty(request, measure, resolution.selected()))));
         answer.send(coverage, pageOf(series, steps, answer));
+    }
+
+    private String whyEmpty(Request request, Measure measure, List<EntityId> entities) {
+        return measure.kind() == SeriesKind.DISTANCE
+                ? "kind: no recorded message in this range has a location"
+                : misspellings.ofField(request, measure.field(), entities);
     }
 
     private static Pages pageOf(Series series, Steps steps, HistoryAnswer answer) {

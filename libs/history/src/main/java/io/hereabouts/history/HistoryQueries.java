@@ -216,11 +216,11 @@ public final class HistoryQueries {
     }
 
     /**
-     * Summarizes a field of JSON payloads in steps. The caller must limit the number of steps in the range. The query's
+     * Summarizes a field or a distance in steps. The caller must limit the number of steps in the range. The query's
      * deadline also bounds the cost of the measure's filter, because the deadline is checked before each message.
      *
      * @param now the time beyond which no level holds
-     * @throws TooComplexException if a level or a counter has too many values
+     * @throws TooComplexException if a level, a counter or a distance has too many values
      */
     public Series series(MessageSelection messages, Measure measure, Steps steps, Instant now) throws HistoryException {
         SeriesKind kind = measure.kind();

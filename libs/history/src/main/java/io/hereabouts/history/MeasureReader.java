@@ -71,6 +71,7 @@ final class MeasureReader {
                         case LEVEL -> "kind: no value of '" + measure.field() + "' holds in this range";
                         case COUNTER ->
                             "kind: no two readings of '" + measure.field() + "' enclose a part of this range";
+                        case DISTANCE -> "kind: no two fixes enclose a part of this range";
                     });
         }
         ContentFilter filter = measure.filter();
@@ -78,7 +79,8 @@ final class MeasureReader {
             return Optional.empty();
         }
         String operands = lastRejected.describeOperands(filter);
-        return Optional.of("filter: no message with a number in '" + measure.field() + "' passes"
+        String tested = kind == SeriesKind.DISTANCE ? "a location" : "a number in '" + measure.field() + "'";
+        return Optional.of("filter: no message with " + tested + " passes"
                 + (operands.isEmpty() ? "" : "; for example, " + operands));
     }
 }

@@ -33,4 +33,7 @@ public record Series(SeriesKind kind, List<Step> steps, Optional<String> warning
     public record LevelStep(Instant time, double mean, double min, double max, double seconds) implements Step {}
 
     public record CounterStep(Instant time, double increase) implements Step {}
+
+    /** A step of a distance, which is in meters. */
+    public record DistanceStep(Instant time, double distance) implements Step {}
 }

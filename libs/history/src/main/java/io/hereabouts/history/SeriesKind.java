@@ -10,7 +10,9 @@ public enum SeriesKind {
     /** A value that holds until the next one, as from a sensor that reports changes. */
     LEVEL,
     /** A total that grows, and can restart at 0, as in a meter. */
-    COUNTER;
+    COUNTER,
+    /** The meters that entities have traveled along their tracks. This kind has no field. */
+    DISTANCE;
 
     /**
      * Parses a result of {@link #toString}.
@@ -23,12 +25,12 @@ public enum SeriesKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("is '" + text + "', expected sample, level or counter");
+        throw new IllegalArgumentException("is '" + text + "', expected sample, level, counter or distance");
     }
 
-    /** A counter has a longer default, so that a meter that reports once a day may miss some days. */
+    /** A counter and a distance have a longer default, so that a device that reports daily may miss some days. */
     Duration defaultMaxAge() {
-        return Duration.ofDays(this == COUNTER ? 7 : 1);
+        return Duration.ofDays(this == LEVEL ? 1 : 7);
     }
 
     @Override

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the messages of one series of one kind, in one transaction. Not thread-safe. */
 final class SeriesSearch {
 
-    /** Bounds the memory of a level or a counter, whose points must be sorted, to about 50 MB. */
+    /** Bounds the memory of a level, a counter or a distance, whose points must be sorted, to about 80 MB. */
     private static final int MAX_POINTS = 1_000_000;
 
     private static final String MIXED_COUNTERS = "the counter falls where its topic name changes, so the field probably"
@@ -69,6 +69,9 @@ final class SeriesSearch {
     private static final String COLUMNS = "entity, topic, " + HistoryQueries.bounded("payload") + ", "
             + HistoryQueries.bounded("raw_payload") + ", kafka_offset, replayed, arrived";
 
+    /** The columns of a distance without a filter, which needs no payloads. */
+    private static final String FIX_COLUMNS = "entity, topic, NULL, NULL, kafka_offset, replayed, arrived";
+
     private final Sql sql;
     private final EntityScope scope;
     private final MessageSelection messages;
@@ -85,7 +88,7 @@ final class SeriesSearch {
     private TreeMultimap<String, Long> removals = TreeMultimap.create();
     private int points;
 
-    /** Each entity's share of the messages that are read on one side of the range; 0 for a level. */
+    /** Each entity's share of the messages that are read on one side of the range; only a counter has one. */
     private int messagesPerEntity;
 
     /** What is left of those shares on the current side; negative if the last window has exceeded them. */
@@ -120,7 +123,14 @@ final class SeriesSearch {
         if (kind == SeriesKind.COUNTER && !members.isEmpty()) {
             messagesPerEntity = Math.min(LOOKBACK_PER_ENTITY, LOOKBACK_PER_SERIES / members.size());
         }
-        addEntities(members, totals, maxAge, now);
+        // A fleet's month has several times MAX_POINTS fixes, so the size of each batch follows from the batch before.
+        int batch = kind == SeriesKind.DISTANCE ? 1 : members.size();
+        for (int start = 0; start < members.size(); ) {
+            int end = Math.min(members.size(), start + batch);
+            addEntities(members.subList(start, end), totals, maxAge, now);
+            batch = (int) Math.max(1, batch * Math.min(WINDOW_GROWTH, MAX_POINTS / 2.0 / Math.max(1, points)));
+            start = end;
+        }
         Series series = reader.toSeries(kind, totals);
         return mixesCounters ? new Series(kind, series.steps(), Optional.of(MIXED_COUNTERS)) : series;
     }
@@ -149,6 +159,8 @@ final class SeriesSearch {
             }
             if (kind == SeriesKind.LEVEL) {
                 timeline.addLevels(totals, removalsOf(each.getKey()), maxAge.toMillis(), now.toEpochMilli());
+            } else if (kind == SeriesKind.DISTANCE) {
+                timeline.addDistances(totals);
             } else {
                 mixesCounters |= timeline.addIncreases(totals, messages.range());
             }
@@ -211,7 +223,7 @@ final class SeriesSearch {
                 .scan(sql, scope, segments, "entity", row -> {
                     if (found.add(EntityId.of(row.getString(5))) && found.size() > SnapshotSearch.MAX_ENTITIES) {
                         throw new TooComplexException("a " + kind + " may have at most " + SnapshotSearch.MAX_ENTITIES
-                                + " entities; choose a smaller area, a shorter range or maxAge, or the kind sample");
+                                + " entities; choose a smaller area, a shorter range or maxAge" + orSamples());
                     }
                     return true;
                 });
@@ -224,7 +236,8 @@ final class SeriesSearch {
      *
      * <p>A level needs its last value within {@code maxAge}, or all of them for an item that was removed since, because
      * the item can return with an older value. A counter needs all earlier readings and the next two, at any distance.
-     * When {@link #messagesLeft} is used up, a counter gets only its nearest readings within {@code maxAge}.
+     * When {@link #messagesLeft} is used up, a counter gets only its nearest readings within {@code maxAge}. A
+     * distance never gets more than those.
      */
     private void addPointsOutside(List<EntityId> members, Predicate<MessageSegment> some, long maxAge, boolean isBefore)
             throws SQLException {
@@ -243,7 +256,8 @@ final class SeriesSearch {
             lacking.removeIf(entity -> !isBefore && found.count(entity.value()) >= READINGS_AFTER);
             near = messagesLeft < 0 ? near : far;
         }
-        int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? MIN_READINGS_BEFORE : READINGS_AFTER;
+        int after = kind == SeriesKind.DISTANCE ? Odometer.FIXES_TO_LEAVE + 1 : READINGS_AFTER;
+        int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? MIN_READINGS_BEFORE : after;
         while (near < Math.min(end, maxAge)) {
             long readSince = messages.range().from().toEpochMilli() - near;
             lacking.removeIf(entity -> found.count(entity.value()) >= needed
@@ -299,18 +313,19 @@ final class SeriesSearch {
             throws SQLException {
         Multimap<String, Point> read = ArrayListMultimap.create();
         MessageSelection selection = new MessageSelection(range, List.copyOf(entities), null, null);
-        selection.scan(sql, scope, segmentsDuring(range, some), COLUMNS, row -> {
+        String columns = kind == SeriesKind.DISTANCE && measure.filter() == null ? FIX_COLUMNS : COLUMNS;
+        selection.scan(sql, scope, segmentsDuring(range, some), columns, row -> {
             if (isOptional && --messagesLeft < 0) {
                 read.clear();
                 return false;
             }
-            Point point = pointOf(row, values);
+            Point point = kind == SeriesKind.DISTANCE ? fixOf(row, values) : pointOf(row, values);
             if (point == null) {
                 return true;
             }
             if (++points > MAX_POINTS) {
                 throw new TooComplexException("a " + kind + " may have at most " + MAX_POINTS
-                        + " values of one entity; choose a shorter range, or the kind sample");
+                        + " values of one entity; choose a shorter range" + orSamples());
             }
             String entity = row.getString(5);
             read.put(entity, point);
@@ -327,6 +342,30 @@ final class SeriesSearch {
             }
         });
         return replacing;
+    }
+
+    private String orSamples() {
+        return kind == SeriesKind.DISTANCE ? "" : ", or the kind sample";
+    }
+
+    /**
+     * Returns a message as a fix of its entity's track, or null if it is none. A fix that is outside the area or fails
+     * the filter stays in the track with the value 0, so that the fixes before and after it are not joined.
+     */
+    private @Nullable Point fixOf(ResultSet row, MeasureReader values) throws SQLException {
+        String topic = requireNonNull(row.getString(6));
+        TopicFilter filter = messages.topic();
+        if (row.getObject(2) == null || (filter != null && !filter.matches(topic))) {
+            return null;
+        }
+        Location location = new Location(row.getDouble(2), row.getDouble(3));
+        if (location.isNoFix()) {
+            return null;
+        }
+        Area area = messages.area();
+        boolean counts = (area == null || area.covers(location))
+                && values.passes(row.getString(5), topic, requireNonNullElse(jsonOf(row), ""));
+        return point(row, counts ? 1 : 0, null);
     }
 
     /** Returns the effect of a message on its entity's value, or null if the message leaves the value as it is. */
@@ -384,7 +423,9 @@ final class SeriesSearch {
                 row.getLong(9),
                 row.getBoolean(10),
                 value,
-                shared);
+                shared,
+                row.getDouble(2),
+                row.getDouble(3));
     }
 
     private String share(String topic) {

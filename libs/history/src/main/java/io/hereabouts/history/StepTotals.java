@@ -96,6 +96,7 @@ final class StepTotals {
                 case SAMPLE -> new Series.SampleStep(start, values.getCount(), mean, min, max, values.getSum(), weight);
                 case LEVEL -> new Series.LevelStep(start, mean, min, max, weight / 1_000);
                 case COUNTER -> new Series.CounterStep(start, values.getSum());
+                case DISTANCE -> new Series.DistanceStep(start, values.getSum());
             };
         }
     }

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of one field of one entity, read as a level or as a counter. Points can be added in any order. Times are
- * milliseconds since 1970. Not thread-safe.
+ * The values of one field of one entity, read as a level or as a counter, or the fixes of one entity. Points can be
+ * added in any order. Times are milliseconds since 1970. Not thread-safe.
  */
 final class Timeline {
 
@@ -23,8 +23,17 @@ final class Timeline {
      * @param offset orders the points that have the same time
      * @param value NaN if the message ends the value
      * @param topic a point without a value ends only a value from this topic name; null ends any value
+     * @param lon with {@code lat}, the location of the message; only a distance reads it
      */
-    record Point(long time, long arrived, long offset, boolean replayed, double value, @Nullable String topic) {
+    record Point(
+            long time,
+            long arrived,
+            long offset,
+            boolean replayed,
+            double value,
+            @Nullable String topic,
+            double lon,
+            double lat) {
 
         boolean hasValue() {
             return !Double.isNaN(value);
@@ -102,7 +111,8 @@ final class Timeline {
             }
         }
         for (long time : removals) {
-            Point end = new Point(time, time, Long.MAX_VALUE, /* replayed= */ false, Double.NaN, /* topic= */ null);
+            Point end =
+                    new Point(time, time, Long.MAX_VALUE, /* replayed= */ false, Double.NaN, /* topic= */ null, 0, 0);
             starts.add(new Start(time, end));
         }
         starts.sort(Comparator.comparingLong(Start::time).thenComparing(Start::point, ORDER));
@@ -166,6 +176,11 @@ final class Timeline {
             last = point;
         }
         return isMixed;
+    }
+
+    void addDistances(StepTotals totals) {
+        points.sort(ORDER);
+        Odometer.addDistances(points, totals);
     }
 
     /** Returns whether a reading is below nine tenths of the highest reading, which can be negative. */

@@ -104,6 +104,8 @@ abstract class HistoryContract {
     static final String GARAGE = "garage/1";
     static final HistoryRule FLEET = rule("fleet/#", 3);
     static final HistoryRule ALL_EVENTS = new HistoryRule("events", Recording.EVENTS, 3);
+    static final Measure DISTANCE = measure("", SeriesKind.DISTANCE, null);
+    private static final double KILOMETRES_PER_DEGREE = Math.toRadians(6_378.137);
     private static final Instant LONG_AGO = Instant.parse("2017-03-01T08:00:00Z");
     private static final Steps HOURS = new Steps(Duration.ofHours(1), ZoneOffset.UTC);
     private static final MessageSelection ALL_MESSAGES = new MessageSelection(TimeRange.ALL, null, null, null);
@@ -561,6 +563,72 @@ abstract class HistoryContract {
         Steps steps = new Steps(Duration.ofMinutes(3), ZoneOffset.UTC);
         return series(fromMinute, toMinute, measure("kwh", COUNTER, null), steps).steps().stream()
                 .mapToDouble(step -> ((CounterStep) step).increase())
+                .sum();
+    }
+
+    @Test
+    void shouldGiveATrackTheSameDistanceWhateverTheStepsAndWhereverTheRangeIsCut() throws Exception {
+        Partition log = new Partition();
+        for (int i = 0; i <= 10; i++) {
+            drive(log, VAN, 7 * i, i == 5 ? 900 : i, "{}");
+        }
+        log.add(minute(80), VAN, fix("fleet/7", minute(1), 0, "{}"));
+        log.add(minute(80), VAN, Publications.unlocated("fleet/7", minute(2), "{}"));
+        log.recordWith(FLEET);
+
+        for (int seconds : List.of(1, 97, 3_600, 86_400)) {
+            Steps steps = new Steps(Duration.ofSeconds(seconds), ZoneOffset.UTC);
+            assertThat(kilometres(series(0, 70, DISTANCE, steps))).isCloseTo(10, within(1e-6));
+        }
+        for (int cut = 0; cut <= 70; cut += 5) {
+            assertThat(kilometres(series(0, cut, DISTANCE, HOURS))).isCloseTo(cut / 7.0, within(1e-6));
+            assertThat(kilometres(series(cut, 70, DISTANCE, HOURS))).isCloseTo(10 - cut / 7.0, within(1e-6));
+        }
+    }
+
+    @Test
+    void shouldAddTheDistancesOfTheSelectedFixesOfAFleet() throws Exception {
+        Partition log = new Partition();
+        for (int i = 0; i <= 10; i++) {
+            for (int van = 0; van < 7; van++) {
+                drive(log, "van/" + van, i, i, "{\"loaded\": " + (i < 2 || i == 8) + "}");
+            }
+        }
+        log.recordWith(FLEET);
+        TimeRange hour = new TimeRange(NOON, minute(60));
+        MessageSelection all = new MessageSelection(hour, null, null, null);
+        MessageSelection start = new MessageSelection(hour, null, new Circle(new Location(1, 0), 3_500), null);
+        MessageSelection other = new MessageSelection(hour, null, null, TopicFilter.parse("fleet/other"));
+        Measure loaded = new Measure("", SeriesKind.DISTANCE, null, ContentFilter.compile("payload.loaded"), null);
+
+        assertThat(kilometres(queries.series(all, DISTANCE, HOURS, day(1)))).isCloseTo(70, within(1e-6));
+        assertThat(kilometres(queries.series(start, DISTANCE, HOURS, day(1)))).isCloseTo(28, within(1e-6));
+        assertThat(kilometres(queries.series(all, loaded, HOURS, day(1)))).isCloseTo(21, within(1e-6));
+        assertThat(queries.series(other, DISTANCE, HOURS, day(1)).steps()).isEmpty();
+    }
+
+    @Test
+    void shouldCountAReplayedDistanceOnlyInAGapOfTheLiveTrack() throws Exception {
+        Partition log = new Partition();
+        for (int minute : List.of(0, 10, 20, 200, 210)) {
+            drive(log, VAN, minute, minute / 10.0, "{}");
+        }
+        for (int minute : List.of(5, 6, 7, 100, 101, 102)) {
+            Publication fix = fix("fleet/7", minute(minute), 50 + minute / KILOMETRES_PER_DEGREE, "{}");
+            log.add(minute(300), VAN, Publications.replayed(fix, ""));
+        }
+        log.recordWith(FLEET);
+
+        assertThat(kilometres(series(0, 240, DISTANCE, HOURS))).isCloseTo(2 + 2 + 1, within(1e-6));
+    }
+
+    private static void drive(Partition log, String entity, int minute, double kilometre, String payload) {
+        log.add(minute(minute), entity, fix("fleet/7", minute(minute), 1 + kilometre / KILOMETRES_PER_DEGREE, payload));
+    }
+
+    static double kilometres(Series series) {
+        return series.steps().stream()
+                .mapToDouble(step -> ((Series.DistanceStep) step).distance() / 1_000)
                 .sum();
     }
 

@@ -1,7 +1,9 @@
 package io.hereabouts.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,22 +12,32 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.data.StationStatus;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.world.postgis.PostgisConnection;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +119,55 @@ class PostgisHistoryIT extends HistoryContract {
 
         assertThat(Integer.parseInt(postgis.sql("SELECT count(*) FROM history.messages")))
                 .isBetween(6_000, 6_300);
+    }
+
+    /**
+     * With a fix every two minutes, a bus that turns around can have a single fix away from two fixes at one place.
+     * Such a fix is taken for a stray fix, which costs a few buses more than 2 %.
+     */
+    @Test
+    @Tag("real-data")
+    void shouldGiveTheBusesOfAustinTheLengthsOfTheirTracks() throws Exception {
+        Path file = PublishedData.require("tracks").resolve("tracks/austin/buses-2017-03-21.csv.gz");
+        Partition log = new Partition();
+        try (var lines =
+                new BufferedReader(new InputStreamReader(new GZIPInputStream(Files.newInputStream(file)), UTF_8))) {
+            lines.lines().skip(1).map(line -> line.split(",", -1)).forEach(row -> {
+                Publication fix = Publications.fix(
+                        "fleet/bus", OffsetDateTime.parse(row[1]).toInstant(), 0, "{}");
+                fix.put(
+                        "location",
+                        new LonLat(Double.parseDouble(row[6]), Double.parseDouble(row[5]), 0f, false, null));
+                log.add(NOON, "bus/" + row[0], fix);
+            });
+        }
+        log.recordWith(FLEET);
+        Map<String, Double> lengths = postgis.sql(
+                        "SELECT entity, ST_Length(ST_MakeLine(location::geometry ORDER BY time)::geography) / 1000"
+                                + " FROM history.messages WHERE lon <> 0 GROUP BY entity")
+                .lines()
+                .map(line -> line.split("\\|", -1))
+                .collect(Collectors.toMap(row -> row[0], row -> Double.parseDouble(row[1])));
+
+        List<String> deviating = new ArrayList<>();
+        for (Map.Entry<String, Double> bus : lengths.entrySet()) {
+            double missing = bus.getValue() - kilometresOf(List.of(EntityId.of(bus.getKey())));
+            assertThat(missing).as(bus.getKey()).isGreaterThan(-0.001);
+            if (missing > 0.02 * bus.getValue()) {
+                assertThat(missing).as(bus.getKey()).isLessThan(1.5);
+                deviating.add(bus.getKey());
+            }
+        }
+        assertThat(lengths).hasSizeGreaterThan(320);
+        assertThat(deviating).hasSizeLessThanOrEqualTo(5);
+        double total = lengths.values().stream().mapToDouble(km -> km).sum();
+        assertThat(kilometresOf(null)).isCloseTo(total, withinPercentage(0.2));
+    }
+
+    private double kilometresOf(@Nullable List<EntityId> buses) throws HistoryException {
+        MessageSelection all = new MessageSelection(TimeRange.ALL, buses, null, null);
+        Steps hours = new Steps(Duration.ofHours(1), ZoneOffset.UTC);
+        return kilometres(new HistoryQueries(database).series(all, DISTANCE, hours, NOON));
     }
 
     /** A message has only the counts that have changed, so many messages have the docks but not the bikes. */

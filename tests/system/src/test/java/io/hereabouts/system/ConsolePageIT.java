@@ -1087,7 +1087,7 @@ class ConsolePageIT {
         browser.sees("#inspector", "Follow", "Not recorded");
         browser.press("#inspector", "Record trips/#");
         browser.press("dialog.sheet", "Save");
-        browser.sees("#inspector .track", "08:00:00", "17:00:00");
+        browser.sees("#inspector .track", "6.4 km", "08:00:00", "17:00:00");
         browser.sees("#inspector .chart[aria-label$='40, 0, 5, 30, 20.']");
         browser.sees("#inspector .visits", "zone/1", "08:05:00", "08:25:00", "20 min");
         browser.find("#inspector .footer [value=level]").click();

@@ -160,6 +160,19 @@ abstract class HistoryApiContract {
     }
 
     @Test
+    void shouldAnswerWithDistances() throws Exception {
+        String metres = get("history/series?kind=distance&step=86400&entity=truck/1&" + DAY)
+                .at("/series/0/distance")
+                .asText();
+
+        assertThat(Double.parseDouble(metres)).isGreaterThan(100);
+        assertThat(history("series", "truck/1", "--kind=distance", "--step=1d", "--format=csv"))
+                .containsPattern("time,distance\r\n.*," + metres + "\r\n");
+        assertThat(history("series", "truck/1", "--kind=distance", "--step=1d"))
+                .containsPattern("DISTANCE\n.* " + Math.round(Double.parseDouble(metres)) + " m\n");
+    }
+
+    @Test
     void shouldWarnThatATextIsNotANumber() throws Exception {
         replay("garage/1", Instant.parse("2024-11-04T09:00:00Z"), 9, "{\"free\":\"400\"}");
         awaitRecorded();
@@ -323,6 +336,7 @@ abstract class HistoryApiContract {
         "history/series?entity=a&field=a&kind=level&maxAge=0, maxAge",
         "history/series?entity=a&field=a&kind=sample&maxAge=60, maxAge",
         "history/series?entity=a&field=a&kind=counter&weight=b, weight",
+        "history/series?entity=a&field=a&kind=distance, field",
         "history/series?entity=a&field=a&timeZone=Berlin, timeZone",
         "history/series?entity=a&field=a&filter=speed, filter",
         "history/series?entity=a&field=a&filter=has(user_properties.unit), filter",

@@ -154,6 +154,7 @@ class LimitedLoginIT {
             getSeries history/series?entity=van/rival/named&field=speed&DAY
             getNeighborhoodSeries history/series?field=speed&DAY IN_DEPOT
             getNeighborhoodSeries history/series?field=speed&format=csv&DAY {'stages':[{'categories':['van']}]}
+            getNeighborhoodSeries history/series?kind=distance&DAY IN_DEPOT
             getNeighborhoodSeries history/series?field=speed&kind=counter&DAY IN_DEPOT
             getNeighborhoodSeries history/series?field=speed&kind=counter&DAY {'stages':[{'categories':['van']}]}
             getNeighborhoodSeries history/series?field=rivalLoa&DAY {'stages':[{'categories':['van']}]}

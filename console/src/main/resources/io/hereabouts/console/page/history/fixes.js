@@ -1,7 +1,8 @@
 // Fetches the recorded fixes of a vehicle, and finds its place at a time.
 
-import { get } from '../common/api.js';
+import { ApiError, get } from '../common/api.js';
 import { rangeQuery } from './range.js';
+import { number } from '../common/values.js';
 
 /** @import { Payload } from '#api' */
 /** @import { Range } from './range.js' */
@@ -42,6 +43,25 @@ export async function fetchTrack(id, range, signal) {
             message: properties,
         }));
     return { fixes, isCut: Boolean(pages.at(-1)?.next), recording: pages[0].recording };
+}
+
+/**
+ * Fetches the distance that a vehicle has traveled, as a text. The text is empty if the range exceeds the limits of a
+ * query, because the beginning of the track can still be shown.
+ *
+ * @param {string} entity
+ * @param {Range} range
+ * @param {AbortSignal} signal
+ */
+export async function fetchLength(entity, range, signal) {
+    try {
+        const { series } = await get('history/series', { entity, kind: 'distance', ...rangeQuery(range) }, signal);
+        const metres = series.reduce((sum, { distance = 0 }) => sum + distance, 0);
+        return `${number(Math.round(metres / 100) / 10)} km`;
+    } catch (error) {
+        if (error instanceof ApiError && error.status === 422) return '';
+        throw error;
+    }
 }
 
 /**

@@ -3,12 +3,12 @@
 import { queryString, request } from '../common/api.js';
 import { $, button, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
-import { fetchTrack, indexAt, linesOf, trackPath } from './fixes.js';
+import { fetchLength, fetchTrack, indexAt, linesOf, trackPath } from './fixes.js';
 import { map, mapSize, overlay } from '../map/map.js';
 import { rangeQuery } from './range.js';
 import { timeShown } from '../common/signals.js';
 import { clock, shortClock, shownTime } from '../common/time.js';
-import { number, required } from '../common/values.js';
+import { required } from '../common/values.js';
 
 /** @import { Fix } from './fixes.js' */
 /** @import { Range } from './range.js' */
@@ -80,10 +80,9 @@ export function trackSection(clicked) {
      * @param {AbortSignal} signal
      */
     async function load(id, range, signal) {
-        const answer = await fetchTrack(id, range, signal);
+        const [answer, length] = await Promise.all([fetchTrack(id, range, signal), fetchLength(id, range, signal)]);
         signal.throwIfAborted();
         fixes = answer.fixes;
-        const metres = ol.sphere.getLength(geometryOf([fixes.map(({ position }) => position)]));
         /** @param {'csv' | 'gpx'} format */
         const file = (format) =>
             downloadButton(`${id} track`, range, format, () =>
@@ -92,7 +91,7 @@ export function trackSection(clicked) {
         patch(
             heading,
             h('h3', 'Track'),
-            h('span.hint', `${number(Math.round(metres / 100) / 10)} km`),
+            h('span.hint', length),
             button('button.link', 'Zoom to it', reveal),
             file('gpx'),
             file('csv'),
