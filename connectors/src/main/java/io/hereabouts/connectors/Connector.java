@@ -16,8 +16,8 @@ public interface Connector extends HealthCheck, AutoCloseable {
     String summary();
 
     /**
-     * Returns the services other than Kafka that this connector needs: the edge of a sink, or the schema registry or
-     * the feed of a source.
+     * Returns the services other than the Kafka of Hereabouts that this connector needs: another Kafka cluster, the
+     * edge of a sink, or the schema registry or the feed of a source.
      */
     List<Dependency> dependencies();
 

@@ -6,6 +6,7 @@ import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +23,10 @@ import org.slf4j.LoggerFactory;
  * A Kafka topic that belongs to the user and not to Hereabouts. A sink writes to it, or a source reads from it.
  *
  * @param create whether to create the Kafka topic if it is missing. It then gets the same number of partitions and the
- *     same replication factor as the Kafka topics of Hereabouts.
+ *     same replication factor as the Kafka topics of Hereabouts, or in another cluster that cluster's default factor.
+ * @param cluster the cluster of the Kafka topic, or null for the cluster of Hereabouts
  */
-public record UserTopic(String name, boolean create) {
+public record UserTopic(String name, boolean create, @Nullable OtherCluster cluster) {
 
     private static final Logger LOG = LoggerFactory.getLogger(UserTopic.class);
 
@@ -38,22 +41,24 @@ public record UserTopic(String name, boolean create) {
      * Makes sure that the Kafka topic exists, and returns whether it had to be created. Unlike for the Kafka topics of
      * Hereabouts, no probe records are written to test a new topic, because the user's consumers would read them.
      *
+     * @param kafka the {@linkplain UserCluster#connection connection} to the cluster of this Kafka topic
      * @throws ConnectorException if the Kafka topic is missing and {@code create} is false
      */
     public boolean require(KafkaConnection kafka, TopicCatalogue topics)
             throws ConnectorException, InterruptedException {
-        try (TopicAdmin existing = new TopicAdmin(kafka, topics);
-                Admin admin = Admin.create(kafka.base("hereabouts-connect"))) {
-            if (existing.partitionsOf(name).isPresent()) {
+        try (Admin admin = Admin.create(kafka.base("hereabouts-connect"))) {
+            if (TopicAdmin.partitionsOf(admin, name).isPresent()) {
                 return false;
             }
             if (!create) {
-                throw new ConnectorException("Kafka topic " + name + " does not exist; create it, or add --create");
+                throw new ConnectorException(this + " does not exist; create it, or add --create");
             }
-            create(admin, new NewTopic(name, topics.partitions(), TopicAdmin.replicationOfNewTopics(admin, topics)));
+            Optional<Short> replication =
+                    cluster == null ? Optional.of(TopicAdmin.replicationOfNewTopics(admin, topics)) : Optional.empty();
+            create(admin, new NewTopic(name, Optional.of(topics.partitions()), replication));
             LOG.warn(
-                    "Kafka topic {} did not exist; created it with {} {}",
-                    name,
+                    "{} did not exist; created it with {} {}",
+                    this,
                     topics.partitions(),
                     topics.partitions() == 1 ? "partition" : "partitions");
             return true;
@@ -71,8 +76,8 @@ public record UserTopic(String name, boolean create) {
             admin.createTopics(List.of(topic.configs(RETENTION_BY_SIZE))).all().get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
-                throw new ConnectorException("Kafka topic " + name
-                        + " does not exist, and this Kafka user is not authorized to create it; have it created");
+                throw new ConnectorException(
+                        this + " does not exist, and this Kafka user is not authorized to create it; have it created");
             }
             if (!(e.getCause() instanceof PolicyViolationException
                     || e.getCause() instanceof InvalidConfigurationException)) {
@@ -88,6 +93,12 @@ public record UserTopic(String name, boolean create) {
     }
 
     public ConnectorException unusable(ExecutionException e) {
-        return new ConnectorException("Kafka topic " + name + " cannot be used: " + e.getMessage());
+        return new ConnectorException(this + " cannot be used: " + e.getMessage());
+    }
+
+    /** Returns the name of the Kafka topic, and of its cluster if that is another one, for logs and errors. */
+    @Override
+    public String toString() {
+        return "Kafka topic " + name + (cluster == null ? "" : " of " + cluster);
     }
 }

@@ -5,12 +5,19 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.run.ComponentProcess;
 import io.hereabouts.connectors.ConnectorConfig;
+import io.hereabouts.connectors.OtherCluster;
 import io.hereabouts.connectors.RegistryClient;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +41,13 @@ abstract class ConnectorCommand implements Callable<Integer> {
 
     @Option(names = "--create", description = "create the Kafka topic if it does not exist")
     private boolean create;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "FILE",
+            description = "Kafka client properties, such as bootstrap.servers, of another cluster that has the Kafka"
+                    + " topic; a source also needs group.id")
+    private @Nullable Path cluster;
 
     @Option(
             names = "--registry",
@@ -64,7 +78,9 @@ abstract class ConnectorCommand implements Callable<Integer> {
     @Nullable
     RegistryClient registry() throws InputException {
         String url = registry;
-        return url == null ? null : InputException.checked("--registry: ", () -> RegistryClient.at(url));
+        return url == null || url.isEmpty()
+                ? null
+                : InputException.checked("--registry: ", () -> RegistryClient.at(url));
     }
 
     /**
@@ -86,13 +102,28 @@ abstract class ConnectorCommand implements Callable<Integer> {
      * @param otherwise the harm of using a Kafka topic of Hereabouts, for the error message
      */
     UserTopic userTopic(String option, String name, TopicCatalogue topics, String otherwise) throws InputException {
-        if (topics.reserves(name(option, name))) {
+        if (topics.reserves(name(option, name)) && cluster == null) {
             throw new InputException(option + " " + name + ": Kafka topics under topics.prefix '" + topics.prefix()
                     + "' are Hereabouts' own, so " + otherwise + "; choose another");
         }
         if (Topic.isInternal(name)) {
             throw new InputException(option + " " + name + " is an internal topic of Kafka; choose another");
         }
-        return new UserTopic(name, create);
+        return new UserTopic(name, create, cluster == null ? null : otherCluster(cluster));
+    }
+
+    private OtherCluster otherCluster(Path file) throws InputException {
+        String option = "--cluster " + file;
+        Properties properties = new Properties();
+        try (Reader reader = Files.newBufferedReader(file)) {
+            properties.load(reader);
+            PrintWriter err = spec.commandLine().getErr();
+            return OtherCluster.of(
+                    properties, warning -> err.println("hereabouts " + spec.name() + ": " + option + ": " + warning));
+        } catch (IOException e) {
+            throw InputException.unreadable(option, e);
+        } catch (IllegalArgumentException e) {
+            throw new InputException(option + ": " + e.getMessage());
+        }
     }
 }

@@ -64,7 +64,7 @@ public final class SinkCommand extends ConnectorCommand {
                 subscription.subscribe(MqttQos.AT_LEAST_ONCE, mqtt.names()),
                 mqtt.names());
         return new SinkConfig(
-                id == null ? topic : name("--id", id),
+                id == null ? null : name("--id", id),
                 subscriber,
                 target,
                 format,

@@ -5,6 +5,7 @@ import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.OtherCluster;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.EventWindow;
 import io.hereabouts.connectors.replay.RowMapping;
@@ -51,7 +52,7 @@ import picocli.CommandLine.ParseResult;
 public final class SourceCommand extends ConnectorCommand {
 
     private static final List<String> KAFKA_OPTIONS =
-            List.of("--from", "--since", "--rate", "--replayed", "--create", "--registry");
+            List.of("--from", "--since", "--rate", "--replayed", "--create", "--cluster", "--registry");
 
     @Parameters(
             arity = "0..1",
@@ -130,6 +131,12 @@ public final class SourceCommand extends ConnectorCommand {
             throw new InputException("give the URL of a feed, or the URL of a broker and -t, or --from and --mapping");
         }
         UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
+        OtherCluster other = input.cluster();
+        // A default name would make two installations divide the records of a shared cluster without noticing.
+        if (other != null && (other.group() == null || name != null)) {
+            throw new InputException("with --cluster, name the source's consumer group with group.id in that file,"
+                    + " and not with --id");
+        }
         if (rate != null && rate < 1) {
             throw new InputException("--rate is " + rate + ", expected at least 1");
         }

@@ -4,6 +4,8 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.connectors.UserCluster;
+import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.Dependency;
@@ -15,6 +17,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +44,7 @@ final class Sink implements Connector {
     private static final Logger LOG = LoggerFactory.getLogger(Sink.class);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DEAD_LETTER_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The single thread that passes messages to the producer. The executor is never shut down, because the MQTT client
@@ -51,7 +55,10 @@ final class Sink implements Connector {
 
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private final SinkRecords records;
+    private final UserTopic topic;
+    private final UserCluster cluster;
     private final Producer<byte[], byte[]> producer;
+    private final Producer<byte[], byte[]> deadLetters;
     private final SinkWriter writer;
     private final Counter lost;
     private final SinkSession session;
@@ -61,16 +68,27 @@ final class Sink implements Connector {
     private Sink(
             SinkConfig config,
             SinkRecords records,
+            UserCluster cluster,
             KafkaConnection kafka,
             TopicCatalogue topics,
             MeterRegistry metrics) {
         this.records = records;
-        this.producer = new KafkaProducer<>(producerSettings(kafka));
-        this.writer =
-                new SinkWriter(records, producer::send, topics.deadLetters(), executor, System::nanoTime, metrics, end);
+        this.topic = config.topic();
+        this.cluster = cluster;
+        this.producer = new KafkaProducer<>(producerSettings(cluster.connection(), "hereabouts-sink"));
+        this.deadLetters = new KafkaProducer<>(producerSettings(kafka, "hereabouts-sink-dead-letters"));
+        this.writer = new SinkWriter(
+                records,
+                producer::send,
+                deadLetters::send,
+                topics.deadLetters(),
+                executor,
+                System::nanoTime,
+                metrics,
+                end);
         this.lost = metrics.counter("hereabouts.sink.messages.lost");
         this.session = new SinkSession(
-                config.id(),
+                Objects.requireNonNullElse(config.id(), cluster.naming().inOwnCluster(topic.name())),
                 config.subscriber(),
                 this::receive,
                 executor,
@@ -78,25 +96,36 @@ final class Sink implements Connector {
                 end);
     }
 
-    static Sink launch(SinkConfig config, KafkaConnection kafka, TopicCatalogue topics, MeterRegistry metrics)
+    static Sink launch(
+            SinkConfig config,
+            KafkaConnection kafka,
+            TopicCatalogue topics,
+            Duration startTimeout,
+            MeterRegistry metrics)
             throws ConnectorException, InterruptedException {
         RegistryClient registry = config.registry();
         if (registry != null) {
             registry.check();
         }
-        TargetTopic target = TargetTopic.open(config.topic(), kafka, topics);
-        int schemaId = registry == null
-                ? SchemaIds.ENVELOPE
-                : registry.register(target.name() + "-value", Envelope.getClassSchema());
-        SinkRecords records = new SinkRecords(
-                target, config.format(), schemaId, config.subscriber().names());
-        Sink sink = new Sink(config, records, kafka, topics, metrics);
-        sink.session.start();
-        return sink;
+        UserCluster cluster = UserCluster.of(config.topic(), kafka, topics, startTimeout);
+        try {
+            TargetTopic target = TargetTopic.open(config.topic(), cluster.connection(), topics);
+            int schemaId = registry == null
+                    ? SchemaIds.ENVELOPE
+                    : registry.register(target.name() + "-value", Envelope.getClassSchema());
+            SinkRecords records = new SinkRecords(
+                    target, config.format(), schemaId, config.subscriber().names(), cluster.naming());
+            Sink sink = new Sink(config, records, cluster, kafka, topics, metrics);
+            sink.session.start();
+            return sink;
+        } catch (ConnectorException | InterruptedException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
     }
 
-    private static Map<String, Object> producerSettings(KafkaConnection kafka) {
-        Map<String, Object> settings = kafka.producer("hereabouts-sink");
+    private static Map<String, Object> producerSettings(KafkaConnection kafka, String clientId) {
+        Map<String, Object> settings = kafka.producer(clientId);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) Integer.MAX_VALUE);
@@ -134,13 +163,13 @@ final class Sink implements Connector {
 
     @Override
     public String summary() {
-        return (session.isResumed() ? "resumed session " : "new session ") + session.clientId() + " to Kafka topic "
-                + records.target().name();
+        return (session.isResumed() ? "resumed session " : "new session ") + session.clientId() + " to " + topic;
     }
 
     @Override
     public List<Dependency> dependencies() {
-        return List.of(session.dependency());
+        return Stream.concat(Stream.of(session.dependency()), cluster.dependency().stream())
+                .toList();
     }
 
     @Override
@@ -163,6 +192,8 @@ final class Sink implements Connector {
     public void close() {
         writer.beginClosing();
         producer.close(CLOSE_TIMEOUT);
+        deadLetters.close(DEAD_LETTER_TIMEOUT);
         session.close();
+        cluster.close();
     }
 }

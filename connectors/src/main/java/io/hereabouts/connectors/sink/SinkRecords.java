@@ -2,6 +2,7 @@ package io.hereabouts.connectors.sink;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -22,7 +23,8 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
  *
  * @param schemaId the id of the envelope's schema, which is written into each value in the Avro format
  */
-record SinkRecords(TargetTopic target, SinkConfig.Format format, int schemaId, UserPropertyNames names) {
+record SinkRecords(
+        TargetTopic target, SinkConfig.Format format, int schemaId, UserPropertyNames names, TopicNaming naming) {
 
     /**
      * Returns the Kafka record for an MQTT message.
@@ -33,7 +35,9 @@ record SinkRecords(TargetTopic target, SinkConfig.Format format, int schemaId, U
         Envelope envelope = Envelopes.of(publish, names);
         Headers headers = new RecordHeaders();
         for (Mqtt5UserProperty property : publish.getUserProperties().asList()) {
-            headers.add(property.getName().toString(), utf8(property.getValue().toString()));
+            String name = property.getName().toString();
+            String value = property.getValue().toString();
+            headers.add(name, utf8(name.equals(names.kafkaTopic()) ? naming.inUserCluster(value) : value));
         }
         // A publisher must not be able to forge these headers by sending user properties with the same names.
         headers.remove("mqtt-topic").remove("content-type");

@@ -41,12 +41,15 @@ final class SinkWriter {
     /**
      * Creates a writer, and registers its metrics.
      *
+     * @param producer writes to the cluster of the user's Kafka topic
+     * @param deadLetterProducer writes to the cluster of Hereabouts
      * @param executor has the single thread that passes records to the producer
      * @param end is completed with the reason if a write fails
      */
     SinkWriter(
             SinkRecords records,
             RecordSender producer,
+            RecordSender deadLetterProducer,
             String deadLetterTopic,
             Executor executor,
             LongSupplier nanoTime,
@@ -55,7 +58,11 @@ final class SinkWriter {
         this.records = records;
         this.producer = producer;
         this.deadLetters = new DeadLetterWriter(
-                producer, deadLetterTopic, metrics, "hereabouts.sink.dead.letters", List.of("loop", "too_long"));
+                deadLetterProducer,
+                deadLetterTopic,
+                metrics,
+                "hereabouts.sink.dead.letters",
+                List.of("loop", "too_long"));
         this.executor = executor;
         this.nanoTime = nanoTime;
         this.written = metrics.counter("hereabouts.sink.written");
@@ -109,7 +116,8 @@ final class SinkWriter {
 
     private void reject(
             ProducerRecord<byte[], byte[]> record, Runnable acknowledge, String reason, @Nullable String detail) {
-        ConsumerRecord<byte[], byte[]> bad = new ConsumerRecord<>(record.topic(), -1, -1, record.key(), record.value());
+        String topic = records.naming().inOwnCluster(record.topic());
+        ConsumerRecord<byte[], byte[]> bad = new ConsumerRecord<>(topic, -1, -1, record.key(), record.value());
         record.headers().forEach(bad.headers()::add);
         try {
             var unused = deadLetters.write(bad, reason, detail, (metadata, error) -> complete(acknowledge, error));

@@ -57,7 +57,10 @@ final class TargetTopic {
     static TargetTopic open(UserTopic topic, KafkaConnection kafka, TopicCatalogue topics)
             throws ConnectorException, InterruptedException {
         try (Admin admin = Admin.create(kafka.base("hereabouts-sink"))) {
-            refuseLoop(admin, topics, topic.name());
+            // The consumer groups of another cluster have names of the user's choice, and are hidden by its ACLs.
+            if (topic.cluster() == null) {
+                refuseLoop(admin, topics, topic.name());
+            }
             boolean created = topic.require(kafka, topics);
             return new TargetTopic(topic.name(), created ? Map.of() : settings(admin, topic.name()));
         } catch (ExecutionException e) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.schemas.avro.Envelope;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -13,13 +14,21 @@ import org.junit.jupiter.api.Test;
 
 class SinkRecordsTest {
 
-    private final SinkRecords avro =
-            new SinkRecords(new TargetTopic("t", Map.of()), SinkConfig.Format.AVRO, 42, UserPropertyNames.DEFAULT);
+    private final SinkRecords avro = new SinkRecords(
+            new TargetTopic("t", Map.of()),
+            SinkConfig.Format.AVRO,
+            42,
+            UserPropertyNames.DEFAULT,
+            TopicNaming.ONE_CLUSTER);
 
     @Test
     void shouldNotLetAPublisherForgeTheSinksHeaders() {
-        SinkRecords records =
-                new SinkRecords(new TargetTopic("t", Map.of()), SinkConfig.Format.RAW, 0, UserPropertyNames.DEFAULT);
+        SinkRecords records = new SinkRecords(
+                new TargetTopic("t", Map.of()),
+                SinkConfig.Format.RAW,
+                0,
+                UserPropertyNames.DEFAULT,
+                TopicNaming.ONE_CLUSTER);
         Mqtt5Publish publish = Mqtt5Publish.builder()
                 .topic("a/b")
                 .userProperties()
@@ -53,7 +62,11 @@ class SinkRecordsTest {
     @Test
     void shouldWriteAnAvroEnvelopeThatAgreesWithTheHeaders() throws Exception {
         SinkRecords records = new SinkRecords(
-                new TargetTopic("t", Map.of()), SinkConfig.Format.AVRO, SchemaIds.ENVELOPE, UserPropertyNames.DEFAULT);
+                new TargetTopic("t", Map.of()),
+                SinkConfig.Format.AVRO,
+                SchemaIds.ENVELOPE,
+                UserPropertyNames.DEFAULT,
+                TopicNaming.ONE_CLUSTER);
 
         var record = records.of(EnvelopesTest.publish("entity", "d1", "publication-id", "7f", "replayed", "true"), 0);
 
@@ -70,6 +83,23 @@ class SinkRecordsTest {
         assertThat(avro.isLoop(avro.of(EnvelopesTest.publish("kafka-topic", "other", "kafka-topic", "t"), 0)))
                 .isTrue();
         assertThat(avro.isLoop(avro.of(EnvelopesTest.publish("kafka-topic", "t", "kafka-topic", "other"), 0)))
+                .isFalse();
+    }
+
+    @Test
+    void shouldFindALoopOnlyInTheClusterOfItsTopic() {
+        SinkRecords other = new SinkRecords(
+                new TargetTopic("t", Map.of()),
+                SinkConfig.Format.RAW,
+                0,
+                UserPropertyNames.DEFAULT,
+                new TopicNaming("a", "b"));
+
+        assertThat(other.isLoop(other.of(EnvelopesTest.publish("kafka-topic", "t@b"), 0)))
+                .isTrue();
+        assertThat(other.isLoop(other.of(EnvelopesTest.publish("kafka-topic", "t"), 0)))
+                .isFalse();
+        assertThat(avro.isLoop(avro.of(EnvelopesTest.publish("kafka-topic", "t@b"), 0)))
                 .isFalse();
     }
 }

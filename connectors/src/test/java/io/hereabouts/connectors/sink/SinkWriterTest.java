@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -35,7 +36,13 @@ class SinkWriterTest {
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private Duration now = Duration.ZERO;
     private final SinkWriter writer = new SinkWriter(
-            new SinkRecords(new TargetTopic("out", Map.of()), SinkConfig.Format.RAW, 0, UserPropertyNames.DEFAULT),
+            new SinkRecords(
+                    new TargetTopic("out", Map.of()),
+                    SinkConfig.Format.RAW,
+                    0,
+                    UserPropertyNames.DEFAULT,
+                    TopicNaming.ONE_CLUSTER),
+            this::send,
             this::send,
             "dead-letters",
             executor::add,

@@ -163,7 +163,7 @@ class TrackerTruncationIT {
         services.add(Tracker.launch(wiring.tracker(), new InMemoryWorld(ResolutionLimits.DEFAULT), metrics));
         services.add(Recorder.launch(wiring.recorder(), history, metrics));
         RowMapping mapping = RowMapping.parseForRecords("{\"entity\": \"{kafka.key}\", \"to\": \"cargo\"}");
-        services.add(new KafkaSourceConfig("test", new UserTopic(READINGS, false), mapping, null, 0, false, null)
+        services.add(new KafkaSourceConfig("test", new UserTopic(READINGS, false, null), mapping, null, 0, false, null)
                 .launch(wiring.settings(), wiring.topics(), metrics));
         return services;
     }

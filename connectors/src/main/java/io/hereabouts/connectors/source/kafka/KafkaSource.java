@@ -2,7 +2,9 @@ package io.hereabouts.connectors.source.kafka;
 
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.OtherCluster;
 import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.connectors.UserCluster;
 import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -46,6 +48,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
     private static final int CATCH_UP_LAG = 10_000;
 
     private final KafkaSourceConfig config;
+    private final UserCluster cluster;
     private final String group;
     private final TopicReader reader;
     private final BatchPublisher publisher;
@@ -58,11 +61,13 @@ final class KafkaSource implements Connector, TopicFollower.Task {
 
     private KafkaSource(
             KafkaSourceConfig config,
+            UserCluster cluster,
             String group,
             TopicReader reader,
             BatchPublisher publisher,
             Producer<byte[], byte[]> deadLetters) {
         this.config = config;
+        this.cluster = cluster;
         this.group = group;
         this.reader = reader;
         this.publisher = publisher;
@@ -80,10 +85,29 @@ final class KafkaSource implements Connector, TopicFollower.Task {
             config.registry().check();
         }
         KafkaConnection kafka = Settings.kafka(settings);
-        config.topic().require(kafka, topics);
+        UserCluster cluster =
+                UserCluster.of(config.topic(), kafka, topics, settings.kafka().startTimeout());
+        try {
+            config.topic().require(cluster.connection(), topics);
+            return start(config, cluster, settings, topics, metrics);
+        } catch (ConnectorException | InterruptedException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static KafkaSource start(
+            KafkaSourceConfig config,
+            UserCluster cluster,
+            StackSettings settings,
+            TopicCatalogue topics,
+            MeterRegistry metrics)
+            throws InvalidSettingsException {
         String topic = config.topic().name();
-        String group = topics.sourceGroups(topic) + config.id();
-        Map<String, Object> consumer = kafka.committedConsumer("hereabouts-source");
+        String group = Optional.ofNullable(config.topic().cluster())
+                .map(OtherCluster::group)
+                .orElse(topics.sourceGroups(topic) + config.id());
+        Map<String, Object> consumer = cluster.connection().committedConsumer("hereabouts-source");
         consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         // If a source is killed, its partitions are assigned to the other sources only after this timeout.
         consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
@@ -92,15 +116,16 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         }
         UserPropertyNames names =
                 new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
-        Producer<byte[], byte[]> deadLetters = new KafkaProducer<>(kafka.producer("hereabouts-source-dead-letters"));
+        Producer<byte[], byte[]> deadLetters =
+                new KafkaProducer<>(Settings.kafka(settings).producer("hereabouts-source-dead-letters"));
         BatchPublisher publisher = new BatchPublisher(
-                new SourceRecords(config, names),
+                new SourceRecords(config, names, cluster.naming()),
                 new KafkaPublications(settings, topics)::open,
                 deadLetters::send,
                 topics.deadLetters(),
                 metrics);
         TopicReader reader = TopicReader.openUnfiltered(consumer);
-        KafkaSource source = new KafkaSource(config, group, reader, publisher, deadLetters);
+        KafkaSource source = new KafkaSource(config, cluster, group, reader, publisher, deadLetters);
         Gauge.builder(
                         "hereabouts.source.lag",
                         () -> ConsumerLag.of(reader.consumer().metrics(), topic))
@@ -148,13 +173,14 @@ final class KafkaSource implements Connector, TopicFollower.Task {
 
     @Override
     public String summary() {
-        return "Kafka topic " + config.topic().name() + " as consumer group " + group;
+        return config.topic() + " as consumer group " + group;
     }
 
     @Override
     public List<Dependency> dependencies() {
-        return Stream.ofNullable(config.registry())
-                .map(RegistryClient::dependency)
+        return Stream.concat(
+                        Stream.ofNullable(config.registry()).map(RegistryClient::dependency),
+                        cluster.dependency().stream())
                 .toList();
     }
 
@@ -177,5 +203,6 @@ final class KafkaSource implements Connector, TopicFollower.Task {
     @Override
     public void close() {
         follower.close();
+        cluster.close();
     }
 }

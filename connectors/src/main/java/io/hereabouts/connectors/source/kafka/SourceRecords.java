@@ -1,6 +1,7 @@
 package io.hereabouts.connectors.source.kafka;
 
 import io.hereabouts.connectors.ConnectorException;
+import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.connectors.replay.BadLineException;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.runtime.kafka.DeadLetters;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +51,13 @@ final class SourceRecords {
     record Tombstone() implements Outcome {}
 
     private final UserPropertyNames names;
+    private final TopicNaming naming;
     private final boolean isReplayed;
     private final ValueDecoder decoder;
     private final RecordMapper mapper;
 
-    SourceRecords(KafkaSourceConfig config, UserPropertyNames names) {
+    SourceRecords(KafkaSourceConfig config, UserPropertyNames names, TopicNaming naming) {
+        this.naming = naming;
         this.names = names;
         this.isReplayed = config.isReplayed();
         this.decoder = new ValueDecoder(config.registry());
@@ -67,10 +69,11 @@ final class SourceRecords {
      *
      * @throws ConnectorException if the schema registry has failed; the call can then be repeated
      */
-    Outcome convert(ConsumerRecord<byte[], byte[]> record) throws ConnectorException, InterruptedException {
-        if (record.value() == null) {
+    Outcome convert(ConsumerRecord<byte[], byte[]> read) throws ConnectorException, InterruptedException {
+        if (read.value() == null) {
             return new Tombstone();
         }
+        ConsumerRecord<byte[], byte[]> record = withOwnTopicName(read);
         List<UserProperty> origins = earlierOrigins(record);
         UserProperty own = new UserProperty(names.kafkaTopic(), record.topic());
         if (origins.contains(own) || origins.size() == MAX_ORIGINS) {
@@ -99,6 +102,25 @@ final class SourceRecords {
         }
     }
 
+    /**
+     * Names the Kafka topic of a record as the cluster of Hereabouts does. Publication ids, loop detection and dead
+     * letters all use this name, and so distinguish equal topics and offsets of different clusters.
+     */
+    private ConsumerRecord<byte[], byte[]> withOwnTopicName(ConsumerRecord<byte[], byte[]> record) {
+        return new ConsumerRecord<>(
+                naming.inOwnCluster(record.topic()),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                record.timestampType(),
+                record.serializedKeySize(),
+                record.serializedValueSize(),
+                record.key(),
+                record.value(),
+                record.headers(),
+                record.leaderEpoch());
+    }
+
     boolean isReplayed(Publication publication) {
         return ReplayedProperty.isIn(publication, names);
     }
@@ -118,8 +140,8 @@ final class SourceRecords {
         List<UserProperty> origins = new ArrayList<>(1);
         for (Header header : record.headers().headers(names.kafkaTopic())) {
             String topic = header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
-            if (origins.size() < MAX_ORIGINS && Topic.isValid(topic)) {
-                origins.add(new UserProperty(names.kafkaTopic(), topic));
+            if (origins.size() < MAX_ORIGINS && TopicNaming.isValid(topic)) {
+                origins.add(new UserProperty(names.kafkaTopic(), naming.inOwnCluster(topic)));
             }
         }
         return origins;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.connectors.RegistryClient;
+import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Bad;
@@ -89,6 +90,25 @@ class SourceRecordsTest {
     }
 
     @Test
+    void shouldDistinguishEqualTopicsAndOffsetsOfTwoClusters() throws Exception {
+        SourceRecords other = records(
+                "{entity: '{kafka.key}', to: traffic}",
+                false,
+                null,
+                UserPropertyNames.DEFAULT,
+                new TopicNaming("a", "b"));
+
+        assertThat(publication(other, record(0, "{}")).getPublicationId())
+                .isNotEqualTo(publication(live, record(0, "{}")).getPublicationId());
+        assertThat(properties(other, record(0, "{}", "kafka-topic", "readings@a", "kafka-topic", "audit")))
+                .containsExactly("kafka-topic=readings", "kafka-topic=audit@b", "kafka-topic=readings@b");
+        assertThat(properties(live, record(0, "{}", "kafka-topic", "readings@b")))
+                .containsExactly("kafka-topic=readings@b", "kafka-topic=readings");
+        Bad loop = (Bad) other.convert(record(0, "{}", "kafka-topic", "readings"));
+        assertThat(loop.reason() + " " + loop.record().topic()).isEqualTo("loop readings@b");
+    }
+
+    @Test
     void shouldEndALoopThroughAHundredKafkaTopics() throws Exception {
         var record = record(0, "{}");
         IntStream.range(0, 99).forEach(i -> record.headers().add("kafka-topic", ("t" + i).getBytes(UTF_8)));
@@ -136,10 +156,20 @@ class SourceRecordsTest {
     static SourceRecords records(
             String text, boolean isReplayed, @Nullable RegistryClient registry, UserPropertyNames names)
             throws InvalidDocumentException {
+        return records(text, isReplayed, registry, names, TopicNaming.ONE_CLUSTER);
+    }
+
+    private static SourceRecords records(
+            String text,
+            boolean isReplayed,
+            @Nullable RegistryClient registry,
+            UserPropertyNames names,
+            TopicNaming naming)
+            throws InvalidDocumentException {
         RowMapping mapping = RowMapping.parseForRecords(text);
-        UserTopic topic = new UserTopic("readings", false);
+        UserTopic topic = new UserTopic("readings", false, null);
         return new SourceRecords(
-                new KafkaSourceConfig("default", topic, mapping, null, 0, isReplayed, registry), names);
+                new KafkaSourceConfig("default", topic, mapping, null, 0, isReplayed, registry), names, naming);
     }
 
     /** Returns a record of partition 0 of the Kafka topic {@code readings}. The headers are name, value, and so on. */
