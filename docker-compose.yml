@@ -278,7 +278,7 @@ services:
       - ./feeds:/feeds:ro,z
     networks:
       default:
-        # Prometheus finds all feeds by this name.
+        # Prometheus finds all feeds, sinks and Kafka sources by this name.
         aliases: [feeds]
     extra_hosts: *docker-host
     stop_grace_period: 20s
@@ -294,6 +294,31 @@ services:
   #     <<: *feed-settings
   #     FEED_URL: ${BUSES_URL:-}
   #     FEED_KEY: ${BUSES_KEY:-}
+
+  # Writes a subscription to your Kafka topic. It starts only with --profile sink; see docs/guides/kafka.md.
+  sink:
+    <<: *feed
+    profiles: ["sink"]
+    command: sink ${SINK_OPTIONS:-}
+    environment: &connector-settings
+      <<: *settings
+      HEREABOUTS_MQTT_HOST: haproxy
+      HEREABOUTS_REGISTRY: ${HEREABOUTS_REGISTRY:-}
+      HEREABOUTS_HTTP_PORT: 9400
+      HEREABOUTS_JAVA_OPTS: -Xmx512m
+    # The directory has the client properties, certificates and mappings. The user 10001 must be able to read them.
+    working_dir: /connect
+    volumes: &connector-files
+      - ./connect:/connect:ro,z
+
+  # Publishes the records of your Kafka topic. It starts only with --profile kafka-source.
+  kafka-source:
+    <<: *feed
+    profiles: ["kafka-source"]
+    command: source ${KAFKA_SOURCE_OPTIONS:-}
+    environment: *connector-settings
+    working_dir: /connect
+    volumes: *connector-files
 
   # Prometheus and Grafana start only with --profile monitoring; see docs/guides/operations.md.
   prometheus:

@@ -145,6 +145,8 @@ services:
   edge: *server
   console: *server
   feed: *server
+  sink: *server
+  kafka-source: *server
   cli: *client
 
   tar:

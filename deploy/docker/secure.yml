@@ -39,6 +39,12 @@ services:
       HEREABOUTS_MQTT_USERNAME: ${SOURCE_MQTT_USERNAME:-}
       HEREABOUTS_MQTT_PASSWORD: ${SOURCE_MQTT_PASSWORD:-}
 
+  # The role of the sink's user needs 'sink-*' among its client-ids.
+  sink:
+    environment:
+      HEREABOUTS_MQTT_USERNAME: ${SINK_MQTT_USERNAME:-}
+      HEREABOUTS_MQTT_PASSWORD: ${SINK_MQTT_PASSWORD:-}
+
   # Kafka and Prometheus have no login.
   kafka:
     ports: !reset []

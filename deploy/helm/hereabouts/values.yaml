@@ -161,6 +161,21 @@ feeds: {}
   #     limits: {memory: 1Gi}
   #   env: []
 
+# One pod for each sink and each source of a Kafka topic; see docs/guides/kafka.md. Only args is required.
+connectors: {}
+  # readings:
+  #   # The command and its options. For a sink: [sink, --topic=traffic/#, --to=traffic].
+  #   args: [source, --from=readings]
+  #   # The mapping of a source, as for a feed.
+  #   mapping: {entity: "detector/{/detector}", to: "traffic/{/detector}"}
+  #   # A Secret with the key client.properties for another Kafka cluster. All its keys, such as a truststore, are
+  #   # mounted in /etc/hereabouts/cluster.
+  #   clusterSecret: company-kafka
+  #   # A Secret whose keys become environment variables: HEREABOUTS_MQTT_USERNAME and HEREABOUTS_MQTT_PASSWORD for the
+  #   # login of a sink, or HEREABOUTS_REGISTRY.
+  #   existingSecret: readings
+  #   # javaOptions, resources and env are as for a feed.
+
 # The Job that runs "hereabouts topics init" before each install and upgrade.
 topics:
   javaOptions: -Xmx256m

@@ -1,7 +1,7 @@
 {{/*
 Most templates take a "component" as their argument: the root context with the additional key "component", whose value
-is edge, router, resolver, tracker, console, source, feed or topics. In (set (omit $) "component" "edge"), omit copies
-the context. A feed also has the key "feed", with its name and its values.
+is edge, router, resolver, tracker, console, source, feed, connector or topics. In (set (omit $) "component" "edge"),
+omit copies the context. A feed or a connector also has the key "entry", with its name and its values.
 */}}
 
 {{/* The prefix of all object names. With a suffix, it must fit in the 52 characters of a StatefulSet's name. */}}
@@ -17,8 +17,8 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- with .component }}
 app.kubernetes.io/component: {{ . }}
 {{- end }}
-{{- with .feed }}
-hereabouts/feed: {{ quote .name }}
+{{- with .entry }}
+hereabouts/{{ $.component }}: {{ quote .name }}
 {{- end }}
 {{- end }}
 

@@ -9,8 +9,6 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 
 {{- if eq .component "source" }}
   {{- $_ := set $settings "http.port" "9400" }}
-  {{- /* HEREABOUTS_MQTT_HOST is the default of the option --host, which source.args can override. */}}
-  {{- $_ := set $settings "mqtt.host" (print (include "hereabouts.fullname" .) "-mqtt") }}
   {{- with $values.source.existingSecret }}
     {{- $_ := set $secrets "source" . }}
   {{- end }}
@@ -19,10 +17,18 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
   {{- $_ := set $settings "kafka.settings-file" "/etc/hereabouts/kafka/client.properties" }}
 {{- end }}
 
-{{- with .feed }}
+{{- /* HEREABOUTS_MQTT_HOST is the default of the option --host, which the value args can override. */}}
+{{- if has .component (list "source" "connector") }}
+  {{- $_ := set $settings "mqtt.host" (print (include "hereabouts.fullname" .) "-mqtt") }}
+{{- end }}
+
+{{- with .entry }}
   {{- $_ := set $settings "http.port" "9400" }}
   {{- with .existingSecret }}
-    {{- $_ := set $secrets "feed" . }}
+    {{- $_ := set $secrets $.component . }}
+  {{- end }}
+  {{- with .clusterSecret }}
+    {{- $_ := set $secrets "cluster" . }}
   {{- end }}
 {{- end }}
 
@@ -84,7 +90,7 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 
 {{/* The pod template of a component. */}}
 {{- define "hereabouts.pod" -}}
-{{- $own := .feed | default (get .Values .component) }}
+{{- $own := .entry | default (get .Values .component) }}
 {{- $isJob := eq .component "topics" }}
 {{- $configuration := include "hereabouts.configuration" . | fromYaml -}}
 metadata:
@@ -126,7 +132,9 @@ spec:
       image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args:
+        {{- if ne .component "connector" }}
         - {{ eq .component "feed" | ternary "source" .component }}
+        {{- end }}
         {{- if $isJob }}
         - init
         {{- /* An unknown variable is ignored, but an unknown argument fails the Job before any pod is replaced. */}}
@@ -142,20 +150,27 @@ spec:
         {{- range $own.args }}
         - {{ quote . }}
         {{- end }}
-        {{- else if .feed }}
+        {{- else if eq .component "connector" }}
+        {{- range $own.args }}
+        - {{ quote . }}
+        {{- end }}
+        {{- if $own.clusterSecret }}
+        - --cluster=/etc/hereabouts/cluster/client.properties
+        {{- end }}
+        {{- else if eq .component "feed" }}
         - {{ quote $own.url }}
         - {{ $own.id | default $own.name | print "--id=" | quote }}
         {{- with $own.every }}
         - {{ print "--every=" . | quote }}
         {{- end }}
-        {{- if $own.mapping }}
-        - --mapping=/etc/hereabouts/mapping/mapping.yaml
-        {{- end }}
         {{- with $own.headerFile }}
         - {{ print "--header-file=/etc/hereabouts/feed/" . | quote }}
         {{- end }}
         {{- end }}
-      {{- with $configuration.secrets.feed }}
+        {{- if $own.mapping }}
+        - --mapping=/etc/hereabouts/mapping/mapping.yaml
+        {{- end }}
+      {{- with and .entry $own.existingSecret }}
       envFrom:
         - secretRef: {name: {{ quote . }}}
       {{- end }}

@@ -57,6 +57,13 @@
   {{- $_ := set $ids $id $name }}
 {{- end }}
 
+{{- range $name, $_ := .Values.connectors }}
+  {{- $object := printf "%s-connector-%s" (include "hereabouts.fullname" $) $name }}
+  {{- if gt (len $object) 52 }}
+    {{- fail (printf "The name %s has over 52 characters. Shorten the name of the connector or the release." $object) }}
+  {{- end }}
+{{- end }}
+
 {{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"

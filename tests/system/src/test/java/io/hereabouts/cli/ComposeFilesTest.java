@@ -118,7 +118,10 @@ class ComposeFilesTest {
         assertThat(texts(services(SECURE).at("/haproxy-tls/networks/default/aliases")))
                 .contains("haproxy");
         assertThat(cli.path("HEREABOUTS_CONSOLE_URL").asText()).isEqualTo("http://console:8080");
-        for (JsonNode client : List.of(cli, services(SECURE).at("/source/environment"))) {
+        for (JsonNode client : List.of(
+                cli,
+                services(SECURE).at("/source/environment"),
+                services(SECURE).at("/sink/environment"))) {
             assertThat(client.fieldNames())
                     .toIterable()
                     .contains("HEREABOUTS_MQTT_USERNAME", "HEREABOUTS_MQTT_PASSWORD");
@@ -165,7 +168,7 @@ class ComposeFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resolver", "router", "tracker", "edge", "console", "feed"})
+    @ValueSource(strings = {"resolver", "router", "tracker", "edge", "console", "feed", "sink", "kafka-source"})
     void shouldDependOnEveryBrokerSoThatKafkaStopsLast(String server) throws IOException {
         String dependencies = "/" + server + "/depends_on";
 

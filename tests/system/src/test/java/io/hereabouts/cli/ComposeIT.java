@@ -170,23 +170,54 @@ class ComposeIT {
                     OneStationFeed.KEY,
                     "FEED_OPTIONS",
                     "--header-file=headers.txt");
-            List<String> command =
-                    List.of(interpolate(command("feed"), variables).split(" ", -1));
 
-            try (ChildProcess source = Launcher.command(
-                            command.get(0), command.subList(1, command.size()).toArray())
-                    .heap(256)
-                    .environment(environment("feed", variables))
-                    .workingDirectory(feeds)
-                    .arguments(options(addresses).toArray())
-                    .start()) {
+            try (ChildProcess source = start("feed", variables, feeds)) {
                 awaitOutput(source, "listed 1");
                 await().atMost(TIMEOUT)
                         .until(() -> subscriber.payloads().toString().contains("\"bikes\":4"));
-                assertThat(command + source.output()).doesNotContain(OneStationFeed.KEY);
+                assertThat(interpolate(command("feed"), variables) + source.output())
+                        .doesNotContain(OneStationFeed.KEY);
             }
         }
         assertThat(feeds.toFile().list()).as("the read-only directory").containsExactly("headers.txt");
+    }
+
+    @Test
+    void shouldRunASinkAndAKafkaSourceWithTheFilesOfTheirDirectory() throws Exception {
+        Path files = Files.createDirectory(directory.resolve("connect"));
+        String topic = "user." + addresses.get("topics.prefix") + "copies";
+        Files.writeString(files.resolve("mapping.yaml"), "{entity: van/1, to: copies/in}");
+        Files.writeString(
+                files.resolve("company.properties"),
+                "group.id=" + topic + "\nbootstrap.servers=" + addresses.get("kafka.bootstrap-servers"));
+        String common = " --create --cluster=company.properties";
+        Map<String, String> variables = Map.of(
+                "SINK_OPTIONS",
+                "--topic=copies/out --host=127.0.0.1 --port=" + mqttPort + " --to=" + topic + common,
+                "KAFKA_SOURCE_OPTIONS",
+                "--mapping=mapping.yaml --from=" + topic + common);
+        try (ChildProcess sink = start("sink", variables, files);
+                ChildProcess source = start("kafka-source", variables, files);
+                MqttTestClient client = MqttTestClient.connected(mqttPort, "copies")) {
+            client.subscribe("copies/in", MqttQos.AT_LEAST_ONCE);
+            sink.awaitReady();
+            source.awaitReady();
+
+            client.publish("copies/out", MqttQos.AT_LEAST_ONCE, "{}");
+
+            await().atMost(TIMEOUT).until(() -> client.payloads().contains("{}"));
+        }
+    }
+
+    private ChildProcess start(String service, Map<String, String> variables, Path workingDirectory) {
+        List<String> command = List.of(interpolate(command(service), variables).split(" ", -1));
+        return Launcher.command(
+                        command.get(0), command.subList(1, command.size()).toArray())
+                .heap(256)
+                .environment(environment(service, variables))
+                .workingDirectory(workingDirectory)
+                .arguments(options(addresses).toArray())
+                .start();
     }
 
     @Test

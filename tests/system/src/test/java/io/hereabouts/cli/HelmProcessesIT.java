@@ -57,6 +57,7 @@ class HelmProcessesIT {
     private Path directory;
     private EdgeKeystore edgeKey;
     private Chart chart;
+    private String kafkaServers;
 
     @BeforeAll
     void install(@TempDir Path temporary) throws Exception {
@@ -210,6 +211,44 @@ class HelmProcessesIT {
     }
 
     @Test
+    void shouldRunASinkAndASourceWithTheSecretOfAnotherCluster() throws Exception {
+        Map<String, byte[]> kafka = Objects.requireNonNull(secrets.get("kafka"));
+        String client = new String(kafka.get("client.properties"), UTF_8).replace("/kafka/ca.pem", "/cluster/ca.pem")
+                + "group.id=copies\nbootstrap.servers=" + kafkaServers;
+        secrets.put("company", Map.of("client.properties", client.getBytes(UTF_8), "ca.pem", kafka.get("ca.pem")));
+        secrets.put(
+                "login",
+                Map.of(
+                        "HEREABOUTS_MQTT_USERNAME",
+                        "alice".getBytes(UTF_8),
+                        "HEREABOUTS_MQTT_PASSWORD",
+                        PASSWORD.getBytes(UTF_8)));
+        startConnector("127.0.0.9", "args: [sink, -t, copies/out, --to=copies, --create], existingSecret: login");
+        startConnector("127.0.0.10", "args: [source, --from=copies], mapping: {entity: van/1, to: copies/in}");
+
+        try (MqttTestClient copies = inside("copies").build().connect()) {
+            copies.subscribe("copies/in", MqttQos.AT_LEAST_ONCE);
+            copies.publish("copies/out", MqttQos.AT_LEAST_ONCE, "{}");
+
+            await().atMost(TIMEOUT).until(() -> copies.payloads().contains("{}"));
+        }
+        assertThat(process("connector").output()).contains("of the other Kafka cluster");
+    }
+
+    private void startConnector(String address, String entry) throws IOException {
+        List<String> options = new ArrayList<>(values);
+        String connectors = "connectors: {copies: {clusterSecret: company, " + entry + "}}";
+        options.add("--values=" + Files.writeString(directory.resolve("connector.yaml"), connectors));
+        Chart withConnector = Chart.render(options.toArray(String[]::new));
+        LocalPod pod = new LocalPod("connector-" + address, address, withConnector.pod("connector"), directory);
+        pod.mountVolumes(withConnector, secrets);
+        pod.resolve("hereabouts-mqtt", pod("edge").address());
+        pods.put("connector", pod);
+        start("connector");
+        awaitProbe("connector", "readinessProbe");
+    }
+
+    @Test
     void shouldCreateNothingWhenTheTopicsJobRunsAgain() throws Exception {
         assertThat(output(job(chart))).contains("all Kafka topics are correct").doesNotContain("created");
     }
@@ -237,7 +276,8 @@ class HelmProcessesIT {
         secrets.put(
                 "kafka",
                 Map.of("client.properties", client.getBytes(UTF_8), "ca.pem", Files.readAllBytes(certificate)));
-        values.add("--set-literal=kafka.bootstrapServers=" + kafka.bootstrapServers());
+        kafkaServers = kafka.bootstrapServers();
+        values.add("--set-literal=kafka.bootstrapServers=" + kafkaServers);
     }
 
     private void createDatabase() throws Exception {

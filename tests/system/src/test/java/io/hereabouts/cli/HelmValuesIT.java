@@ -41,6 +41,7 @@ class HelmValuesIT {
                     console.ingress.host=                | console.ingress.host is not set
                     source.enabled=true                  | needs source.url
                     source.url=mqtt://ann:secret@broker  | pattern
+                    connectors.a.args={edge,--help}      | sink
                     feeds.a.every=5s                     | url
                     feeds.a.url=mqtt://broker            | pattern
                     feeds.a.url=http://ann:secret@host   | would show a key

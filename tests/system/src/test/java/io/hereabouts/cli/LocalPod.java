@@ -84,7 +84,7 @@ final class LocalPod {
 
     /** Makes the name of a Service resolve to this address. */
     void resolve(String service, String serviceAddress) {
-        replacements.put("//" + service + ":", "//" + serviceAddress + ":");
+        replacements.put(service, serviceAddress);
     }
 
     /** Starts the container's process. */

@@ -1,9 +1,10 @@
-{{- range $name, $values := .Values.feeds }}
+{{- range $kind, $entries := dict "feed" .Values.feeds "connector" .Values.connectors }}
+{{- range $name, $values := $entries }}
 {{- $own := merge (dict "name" $name) $values (dict "javaOptions" "-Xmx512m") }}
 {{- if not $own.resources }}
   {{- $_ := set $own "resources" (fromYaml "{requests: {cpu: 100m, memory: 1Gi}, limits: {memory: 1Gi}}") }}
 {{- end }}
-{{- $component := set (set (set (omit $) "component" "feed") "feed" $own) "suffix" (print "feed-" $name) }}
+{{- $component := set (set (set (omit $) "component" $kind) "entry" $own) "suffix" (print $kind "-" $name) }}
 {{- with $own.mapping }}
 ---
 apiVersion: v1
@@ -14,7 +15,7 @@ data:
   mapping.yaml: {{ include "hereabouts.text" . | quote }}
 {{- end }}
 ---
-{{- /* Two pods must not poll one feed. A Deployment would start a new pod while an evicted pod still runs. */}}
+{{- /* Two pods must not share a feed or a session. A Deployment would start a pod while an evicted pod still runs. */}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -29,4 +30,5 @@ spec:
       {{- include "hereabouts.selectorLabels" $component | nindent 6 }}
   template:
     {{- include "hereabouts.pod" $component | nindent 4 }}
+{{- end }}
 {{- end }}
