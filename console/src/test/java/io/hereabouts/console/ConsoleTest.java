@@ -198,6 +198,30 @@ class ConsoleTest {
         assertThat(send("GET /embed/api/rules", LOCAL)).contains("the permission administer");
     }
 
+    /** A request that gets past the policy fails because it has no topic filter. */
+    @Test
+    void shouldLetNoOtherWebsiteOpenAStreamWithoutAnOrigin() throws Exception {
+        String browser = "User-Agent: Mozilla/5.0";
+        for (String request : List.of("GET /api/live", "GET /api/live/")) {
+            for (String forged : List.of(
+                    "Origin: https://evil.example",
+                    "Sec-Fetch-Site: cross-site",
+                    "Sec-Fetch-Site: same-site",
+                    "Referer: http://localhost.evil.example/",
+                    "Accept: text/event-stream")) {
+                assertError(403, "origin-not-allowed", send(request, LOCAL, browser, forged));
+            }
+            for (String genuine : List.of(
+                    ALLOWED + "\r\nSec-Fetch-Site: cross-site",
+                    "Sec-Fetch-Site: same-origin",
+                    "Referer: http://localhost/map.html")) {
+                assertThat(send(request, LOCAL, browser, genuine)).contains("topicFilter: is missing");
+            }
+            assertThat(send(request, LOCAL, "User-Agent: curl/8")).contains("topicFilter: is missing");
+        }
+        assertThat(send("GET /api/%6cive", LOCAL, browser)).doesNotContain("topicFilter");
+    }
+
     @Test
     void shouldLetOnlyTheEmbeddedMapBeFramed() throws Exception {
         assertThat(send("GET /embed/", LOCAL))

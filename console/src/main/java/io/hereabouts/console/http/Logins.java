@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Logins {
 
-    /** The query parameter with {@code user:password} or a token, for devices that cannot send a header. */
+    /** The query parameter with {@code user:password} or a token, for clients that cannot send a header. */
     public static final String CREDENTIALS_PARAMETER = "auth";
 
     static final String PATH = "/api/session";
@@ -77,7 +77,8 @@ public final class Logins {
 
     /**
      * Authenticates a request by its login cookie, or else by its {@code Authorization} header. Below
-     * {@link Routes#PUBLISH_PATH_PREFIX}, the {@link #CREDENTIALS_PARAMETER} can replace that header.
+     * {@link Routes#PUBLISH_PATH_PREFIX} and at {@link Routes#LIVE_PATH}, the {@link #CREDENTIALS_PARAMETER} can
+     * replace that header, which neither some devices nor an {@code EventSource} can send.
      *
      * @throws HttpStatusException in the same cases as {@link HttpAuthenticator#authenticate}
      */
@@ -122,7 +123,8 @@ public final class Logins {
 
     private static @Nullable String sentAuthorization(Context http) {
         String header = http.header("Authorization");
-        if (header != null || !http.path().startsWith(Routes.PUBLISH_PATH_PREFIX)) {
+        String path = http.path();
+        if (header != null || !(path.startsWith(Routes.PUBLISH_PATH_PREFIX) || path.startsWith(Routes.LIVE_PATH))) {
             return header;
         }
         List<String> values = QueryParameters.split(http.queryString()).get(CREDENTIALS_PARAMETER);

@@ -36,7 +36,7 @@ public final class OriginPolicy implements Handler {
 
     /** The paths at which a POST only reads, because its body is a query. */
     private static final Set<String> QUERIES =
-            Set.of("/api/state", "/api/history/series", "/api/resolve", "/api/constraint", "/api/live");
+            Set.of("/api/state", "/api/history/series", "/api/resolve", "/api/constraint", Routes.LIVE_PATH);
 
     private static final String CROSS_ORIGIN = OriginPolicy.class.getName() + ".crossOrigin";
     private static final String BASE_OF_LINKS = OriginPolicy.class.getName() + ".baseOfLinks";
@@ -79,6 +79,10 @@ public final class OriginPolicy implements Handler {
         } else if (isEmbedded && !onlyReads(http) && !http.path().equals(Logins.PATH)) {
             throw new HttpStatusException(
                     ErrorCode.ORIGIN_READ_ONLY, "the embedded map may only read, so send this request without /embed");
+        } else if (origin == null && isGetOfStream(http) && isFromAnotherPage(http)) {
+            throw new HttpStatusException(
+                    ErrorCode.ORIGIN_NOT_ALLOWED,
+                    "Origin: is missing; another page must subscribe with EventSource, or with fetch in the mode cors");
         }
         String base = config.url()
                 .filter(url -> isPublic(host) || !config.allowedHosts().contains(host))
@@ -112,6 +116,21 @@ public final class OriginPolicy implements Handler {
                         .isPresent();
     }
 
+    /**
+     * Returns whether another website may have sent a request that has no {@code Origin}, as the GET for an image has
+     * none. That site cannot read the answer, but it could use up the user's live streams.
+     */
+    private boolean isFromAnotherPage(Context http) {
+        String site = http.header("Sec-Fetch-Site");
+        if (site != null) {
+            return !site.equals("same-origin") && !site.equals("none");
+        }
+        // Browsers send that header only over HTTPS and to localhost. A page can omit the Referer, but not forge it.
+        boolean isBrowser = Objects.toString(http.userAgent(), "").startsWith("Mozilla/");
+        String referer = Objects.toString(http.header("Referer"), "");
+        return isBrowser && !isOwn(referer.replaceFirst("^(\\w+://[^/]*).*", "$1"), http);
+    }
+
     private void requireAllowed(String origin) {
         if (!config.allowedOrigins().contains(origin)) {
             // A file has the origin "null". That origin cannot be allowed, because every website can send it.
@@ -142,6 +161,10 @@ public final class OriginPolicy implements Handler {
                     ErrorCode.ORIGIN_READ_ONLY,
                     "Origin: '" + origin + "' may only read, so send this request from a server" + PROXY_ADVICE);
         }
+    }
+
+    private static boolean isGetOfStream(Context http) {
+        return http.path().startsWith(Routes.LIVE_PATH) && !http.method().equals(HandlerType.POST);
     }
 
     private static boolean onlyReads(Context http) {

@@ -31,6 +31,9 @@ public final class Routes {
     /** The beginning of the paths to which devices post their own payloads. The rest of such a path is a topic name. */
     public static final String PUBLISH_PATH_PREFIX = "/api/publish/";
 
+    /** The path of the stream of a subscription's messages. */
+    public static final String LIVE_PATH = "/api/live";
+
     static final String INTERNAL_ERROR = "internal error, see the console's log";
 
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);

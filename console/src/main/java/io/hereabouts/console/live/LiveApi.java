@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +46,19 @@ public final class LiveApi implements AutoCloseable {
             @Nullable String topicFilter,
             int qos,
             @Nullable Map<String, String> properties,
-            @Nullable String location) {}
+            @Nullable String location) {
+
+        /** Reads the query of a GET, in which each user property is a parameter of its own. */
+        static Subscribe inQuery(Request request) {
+            Map<String, String> properties = new HashMap<>(request.parameters());
+            properties.keySet().retainAll(SubscribeProperties.KNOWN);
+            return new Subscribe(
+                    request.parameters().get("topicFilter"),
+                    request.query("qos", 0, 2),
+                    properties,
+                    request.parameters().get("location"));
+        }
+    }
 
     private record Publish(
             @Nullable String topic,
@@ -71,7 +84,8 @@ public final class LiveApi implements AutoCloseable {
     }
 
     public void addTo(Routes routes) {
-        routes.addSelfAuthorizing(HandlerType.POST, "/api/live", this::stream);
+        routes.addSelfAuthorizing(HandlerType.GET, Routes.LIVE_PATH, this::stream);
+        routes.addSelfAuthorizing(HandlerType.POST, Routes.LIVE_PATH, this::stream);
         routes.addPublishing("/api/publish", this::publish);
         routes.addPublishing(Routes.PUBLISH_PATH_PREFIX + "<topic>", this::publishPayload);
     }
@@ -88,7 +102,8 @@ public final class LiveApi implements AutoCloseable {
 
     private @Nullable Void stream(Request request) {
         request.caller().require(request.caller().subscribes(), "a grant to subscribe");
-        Subscribe asked = request.body(Subscribe.class);
+        boolean isPost = request.http().method().equals(HandlerType.POST);
+        Subscribe asked = isPost ? request.body(Subscribe.class) : Subscribe.inQuery(request);
         String filter = Request.required("topicFilter", asked.topicFilter());
         Mqtt5Subscribe subscribe = Mqtt5Subscribe.builder()
                 .topicFilter(Request.parsed("topicFilter", () -> MqttTopicFilter.of(filter)))
@@ -114,7 +129,8 @@ public final class LiveApi implements AutoCloseable {
                             || asked.properties().containsKey("geofence"))) {
                 connection.subscribe(LiveStatus.SUBSCRIBE);
             }
-            new LiveStream(request, logins, world).run(connection, reason.orElse(null), buffer, status);
+            LiveStream.Format format = isPost ? LiveStream.Format.JSON_LINES : LiveStream.Format.SERVER_SENT_EVENTS;
+            new LiveStream(request, format, logins, world).run(connection, reason.orElse(null), buffer, status);
         } catch (IOException e) {
             LOG.debug("The browser has closed a live stream", e);
         } catch (InterruptedException e) {

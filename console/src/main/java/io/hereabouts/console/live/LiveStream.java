@@ -10,15 +10,17 @@ import io.hereabouts.runtime.http.HttpServer;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.security.Permission;
 import io.hereabouts.world.WorldUnavailableException;
+import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the messages of a subscription to a browser as newline-delimited JSON. It writes on the thread of the HTTP
- * request, so a slow browser blocks only that thread.
+ * Streams the messages of a subscription to a browser, with one JSON object on each line. It writes on the thread of
+ * the HTTP request, so a slow browser blocks only that thread.
  */
 final class LiveStream {
 
@@ -30,11 +32,28 @@ final class LiveStream {
      */
     private static final int TICKS_PER_HEARTBEAT = 3;
 
+    /** The media type of a stream, and the texts before and after each JSON object. */
+    enum Format {
+        JSON_LINES("application/x-ndjson", "", "\n"),
+        SERVER_SENT_EVENTS("text/event-stream", "data: ", "\n\n");
+
+        private final String mediaType;
+        private final String before;
+        private final String after;
+
+        Format(String mediaType, String before, String after) {
+            this.mediaType = mediaType;
+            this.before = before;
+            this.after = after;
+        }
+    }
+
     private record Subscribed(String type, String client, @Nullable String reason) {}
 
     private record Notice(String type, @Nullable String reason) {}
 
     private final Request request;
+    private final Format format;
     private final Logins logins;
     private final IndexedWorld world;
 
@@ -44,8 +63,9 @@ final class LiveStream {
      */
     private Optional<WorldIndex> places = Optional.empty();
 
-    LiveStream(Request request, Logins logins, IndexedWorld world) {
+    LiveStream(Request request, Format format, Logins logins, IndexedWorld world) {
         this.request = request;
+        this.format = format;
         this.logins = logins;
         this.world = world;
     }
@@ -58,7 +78,11 @@ final class LiveStream {
      */
     void run(EdgeConnection connection, @Nullable String reason, LiveBuffer buffer, LiveStatus status)
             throws IOException, InterruptedException {
-        request.http().status(200).contentType("application/x-ndjson").header(HttpServer.BUFFERING_HEADER, "no");
+        request.http().status(200).contentType(format.mediaType).header(HttpServer.BUFFERING_HEADER, "no");
+        if (request.http().method().equals(HandlerType.HEAD)) {
+            // The answer has no body, so no write would ever notice that the client has left.
+            return;
+        }
         write(new Subscribed("subscribed", connection.id(), reason));
         String end = null;
         for (long tick = 0; end == null; tick++) {
@@ -104,8 +128,9 @@ final class LiveStream {
 
     private void write(Object line) throws IOException {
         OutputStream out = request.http().res().getOutputStream();
-        out.write(Request.JSON.writeValueAsBytes(line));
-        out.write('\n');
+        // Payloads are embedded verbatim. A line break between their tokens must not end the line.
+        String json = Request.JSON.writeValueAsString(line).replace('\n', ' ').replace('\r', ' ');
+        out.write((format.before + json + format.after).getBytes(StandardCharsets.UTF_8));
         out.flush();
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscribeProperties {
 
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
-    private static final List<String> KNOWN = List.of(
+    static final List<String> KNOWN = List.of(
             NAMES.neighborhood(),
             NAMES.neighborhoodId(),
             NAMES.geofence(),

@@ -163,6 +163,8 @@ class LimitedLoginIT {
             checkConstraint constraint {'properties':{'geofence':'AROUND (van/rival/named, 100)'}}
             subscribe live {'topicFilter':'fleet/#'}
             subscribe live {'topicFilter':'warnings','properties':{'geofence':'AROUND (van/rival/named, 100)'}}
+            subscribeWithEventSource live?topicFilter=fleet/%23
+            subscribeWithEventSource live?topicFilter=warnings&geofence=AROUND%20(van/rival/named,100)
             publish publish {'topic':'fleet/rival','entity':'van/rival/named'}
             publishPayload publish/fleet%2Frival {'id':'named'}
             explain explain EXPLAIN_OTHER
