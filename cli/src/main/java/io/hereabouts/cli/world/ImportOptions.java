@@ -250,6 +250,7 @@ final class ImportOptions {
             throw new InputException(file + ": " + guess.problem().get()
                     + ((guess.format() == Format.CSV || guess.format() == Format.JSON) && !guess.isHistory()
                             ? " Name the columns of the geometry with --lon and --lat, or with --wkt."
+                                    + " For vehicles and other entities that publish their own location, add --moving."
                             : ""));
         }
         if (!guessed.isEmpty()) {

@@ -203,6 +203,16 @@ class HereaboutsTest {
     }
 
     @Test
+    void shouldAdviseMovingForAFileWithOnlyIdsAndNames() {
+        String csv = "../../docs/examples/vans.csv";
+
+        assertThat(run("world", "import", "--dry-run", csv)).isEqualTo(2);
+        assertThat(err.toString()).contains("add --moving");
+        assertThat(run("world", "import", "--dry-run", csv, "--moving", "--id-prefix=van/", "--category=van"))
+                .isZero();
+    }
+
+    @Test
     void shouldSayWhichOptionsAFormatTakes(@TempDir Path directory) throws Exception {
         String csv = Files.writeString(directory.resolve("a.csv"), "a,b\n1,2\n").toString();
         String json = Files.writeString(directory.resolve("a.json"), "{\"features\": []}")
