@@ -167,6 +167,7 @@ components:
             entity: van/7
             geofence: site/12
             collection: customers
+            rule: customers
             time: '2026-05-04T09:58:10.204Z'
             since: '2026-05-04T09:58:10.204Z'
             location: [13.4248, 52.4869]
@@ -252,6 +253,7 @@ components:
         entity: {$ref: '#/components/schemas/Entity'}
         geofence: {type: string, description: 'The entity id of the geofence, such as `site/12`.'}
         collection: {type: string, description: The name of the collection.}
+        rule: {type: string, description: 'The same name, under the key that all events have since version 4.2.0.'}
         time: {$ref: '#/components/schemas/Time'}
         since: {type: string, format: date-time, description: When the entity entered. A `cross` has no such time.}
         location: {$ref: '#/components/schemas/Position'}
@@ -364,7 +366,11 @@ components:
           type: string
           description: A hint, for example about a misspelled category, or a vehicle without a recent position.
 
-    Entity: {type: string, description: 'The id of the entity that the event is about, such as `van/7`.'}
+    Entity:
+      type: string
+      description: >-
+        The id of the entity that the event is about, such as `van/7`. Its name needs the permission `read-world`, so
+        only webhooks and the HTTP API add `entityName` and `geofenceName` to an event.
     Time:
       type: string
       format: date-time

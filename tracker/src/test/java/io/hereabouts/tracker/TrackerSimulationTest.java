@@ -419,7 +419,7 @@ class TrackerSimulationTest {
             List<String> visit = List.of(
                     trip,
                     event.get("entity").asText(),
-                    event.path(event.has("rule") ? "rule" : "collection").asText(),
+                    event.path("rule").asText(),
                     event.path("geofence").asText());
             // Late events are about the past, so they do not alternate with the events about the present.
             boolean isInOrder = event.has("late")

@@ -1,10 +1,13 @@
 package io.hereabouts.history;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.hereabouts.history.HistoryQueries.EventSelection;
 import io.hereabouts.history.HistoryQueries.ListedEvent;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.sql.ResultSet;
+import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
 
     private static final String COLUMNS =
-            "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt, late";
+            "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt, late,"
+                    + " CASE WHEN geofence IS NOT NULL AND event IN ('raised', 'cleared') THEN payload END";
 
     private static final int MAX_SEPARATE_ENTITIES = 300;
     private static final Comparator<ListedEvent> NEWEST_FIRST =
@@ -162,6 +166,7 @@ record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
                 row.getString(3),
                 row.getString(4),
                 row.getString(5),
+                collection(row),
                 row.getString(6),
                 row.getString(7),
                 sql.time(row, 1),
@@ -172,5 +177,18 @@ record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
                 row.getString(11),
                 row.getString(12));
         return new ListedEvent(Cursor.read(sql, row), event);
+    }
+
+    /** Returns the collection of an event at a geofence. That is its rule, unless the rule is an alarm. */
+    private static @Nullable String collection(ResultSet row) throws SQLException {
+        String alarm = row.getString(14);
+        if (alarm == null) {
+            return row.getString(7) == null ? null : row.getString(5);
+        }
+        try {
+            return JsonMappers.WITH_PAYLOADS.readTree(alarm).path("collection").textValue();
+        } catch (JsonProcessingException e) {
+            throw new SQLDataException("The payload of event " + row.getString(3) + " is not JSON", e);
+        }
     }
 }

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.EmbeddedStack;
@@ -238,7 +239,9 @@ class TrackerFailoverIT {
         Map<String, JsonNode> byId = new LinkedHashMap<>();
         ObjectMapper json = new ObjectMapper();
         for (WebhookReceiver.Post post : receiver.posts()) {
-            byId.putIfAbsent(post.id(), json.readTree(post.body()));
+            byId.putIfAbsent(
+                    post.id(),
+                    json.readValue(post.body(), ObjectNode.class).remove(List.of("entityName", "geofenceName")));
         }
         return byVan(byId.values().stream());
     }

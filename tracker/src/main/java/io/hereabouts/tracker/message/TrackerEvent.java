@@ -49,6 +49,7 @@ public record TrackerEvent(String name, String topic, long time, @Nullable State
         ObjectNode payload = payloadOf(event.toString(), entity)
                 .put("geofence", visit.getGeofence())
                 .put("collection", collection)
+                .put("rule", collection)
                 .put("time", Timestamps.format(time));
         if (event != Event.CROSS) {
             payload.put("since", Timestamps.format(visit.getSince()));

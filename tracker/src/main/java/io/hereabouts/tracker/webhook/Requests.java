@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -128,19 +129,22 @@ final class Requests implements AutoCloseable {
     }
 
     private String bodyOf(WebhookRule rule, WebhookEvent event) throws JsonProcessingException {
+        ObjectNode members = JsonMappers.WITH_PAYLOADS.readValue(event.json(), ObjectNode.class);
         if (rule.body().isEmpty()) {
-            return event.json();
+            Map<String, String> known = namesIn(members);
+            return event.jsonWithNames(
+                    known.get(members.path("entity").asText()),
+                    known.get(members.path("geofence").asText()));
         }
         BodyTemplate template = rule.body().get();
-        ObjectNode members = JsonMappers.WITH_PAYLOADS.readValue(event.json(), ObjectNode.class);
-        if (!template.usesWording()) {
-            return template.render(members);
-        }
-        List<String> ids = Stream.of("entity", "geofence")
-                .filter(members::hasNonNull)
-                .map(member -> members.path(member).asText())
-                .toList();
-        return template.render(rule.wording().addTo(members, names.of(ids)));
+        return template.render(template.usesWording() ? rule.wording().addTo(members, namesIn(members)) : members);
+    }
+
+    private Map<String, String> namesIn(ObjectNode event) {
+        return names.of(Stream.of("entity", "geofence")
+                .filter(event::hasNonNull)
+                .map(member -> event.path(member).asText())
+                .toList());
     }
 
     private Request request(WebhookRule rule, String id, String body)

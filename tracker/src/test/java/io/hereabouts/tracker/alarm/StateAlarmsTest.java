@@ -105,7 +105,7 @@ class StateAlarmsTest {
         for (Publication event : tracker.events()) {
             events.add(payload(event));
         }
-        events.removeIf(json -> !json.has("rule"));
+        events.removeIf(json -> !json.path("event").asText().matches("raised|cleared"));
         return events;
     }
 

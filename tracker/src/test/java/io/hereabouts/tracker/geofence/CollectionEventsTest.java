@@ -81,6 +81,7 @@ class CollectionEventsTest {
         Publication exit = events.get(1);
         assertThat(payload(exit).toString().replace('"', '\''))
                 .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
+                        + "'rule':'customers',"
                         + "'time':'2026-05-04T10:02:01Z','since':'2026-05-04T10:02:00Z','location':[13.41,52.5],"
                         + "'properties':{'tier':'gold'}}");
         assertThat(exit.getQos()).isEqualTo(1);
@@ -257,6 +258,7 @@ class CollectionEventsTest {
         assertThat(tracker.events()).singleElement().satisfies(exit -> assertThat(
                         payload(exit).toString().replace('"', '\''))
                 .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
+                        + "'rule':'customers',"
                         + "'time':'2026-05-04T10:02:02Z','since':'2026-05-04T10:01:00Z','location':[13.4,52.5],"
                         + "'properties':{'tier':'gold'},'reason':'changed'}"));
     }

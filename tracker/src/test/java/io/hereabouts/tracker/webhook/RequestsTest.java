@@ -135,7 +135,7 @@ class RequestsTest {
 
         Post post = receiver.posts().get(0);
         assertThat(post.method() + " " + post.uri()).isEqualTo("POST /a%2Fb//c?sig=x%2By&v");
-        assertThat(post.body()).isEqualTo(EVENT.json());
+        assertThat(post.body()).isEqualTo("{\"entity\":\"Straße/7\",\"entityName\":null,\"geofenceName\":null}");
         assertThat(post.header("Content-Type")).isEqualTo("application/json");
         assertThat(post.id()).isEqualTo(EVENT.id());
         assertThat(Long.parseLong(post.header("webhook-timestamp")))
