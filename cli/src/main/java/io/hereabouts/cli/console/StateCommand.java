@@ -152,6 +152,15 @@ public final class StateCommand implements Callable<Integer> {
 
     private record Forgotten(long forgotten) {}
 
+    private record Row(
+            String distance,
+            String entity,
+            @Nullable String name,
+            String place,
+            String time,
+            String geofences,
+            List<String> others) {}
+
     private final Set<String> warned = new HashSet<>();
 
     @Override
@@ -227,7 +236,7 @@ public final class StateCommand implements Callable<Integer> {
         int wanted = Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
         // The features are stored as JSON text, which needs a tenth of the memory of parsed nodes.
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
-        Table table = new Table().row(columns());
+        List<Row> rows = new ArrayList<>();
         int count = 0;
         JsonNode page;
         do {
@@ -241,7 +250,7 @@ public final class StateCommand implements Callable<Integer> {
             } else if (findings.isJson()) {
                 found.forEach(feature -> features.addRawValue(new RawValue(feature.toString())));
             } else {
-                found.forEach(feature -> table.row(cells(feature)));
+                found.forEach(feature -> rows.add(row(feature)));
             }
             parameters.put("after", page.path("next").asText());
         } while (page.hasNonNull("next") && count < wanted);
@@ -252,7 +261,7 @@ public final class StateCommand implements Callable<Integer> {
         collection.set("features", features);
         collection.setAll(((ObjectNode) page).deepCopy().retain("behind", "at", "since", "recording", "totals"));
         JsonNode totals = page.path("totals");
-        List<String> lines = new ArrayList<>(count == 0 ? List.of() : table.lines());
+        List<String> lines = new ArrayList<>(count == 0 ? List.of() : table(rows));
         lines.add(Plural.entities(count) + "; " + timeliness(page));
         if (totals.path("silent").asInt() > 0 || totals.path("alarmed").asInt() > 0) {
             lines.add(texts(totals, "of all entities: %s silent, %s with a raised alarm", "silent", "alarmed"));
@@ -294,35 +303,51 @@ public final class StateCommand implements Callable<Integer> {
         return answer;
     }
 
-    private Object[] columns() {
-        return shown("DISTANCE", "ENTITY", "PLACE", "EVENT TIME", "GEOFENCES", "SILENT", "ALARMS", "VALUES");
+    private List<String> table(List<Row> rows) {
+        boolean hasNames = rows.stream().anyMatch(row -> row.name() != null);
+        Row headings = new Row(
+                "DISTANCE",
+                "ENTITY",
+                "NAME",
+                "PLACE",
+                "EVENT TIME",
+                "GEOFENCES",
+                List.of("SILENT", "ALARMS", "VALUES"));
+        Table table = new Table().row(shown(headings, hasNames));
+        rows.forEach(row -> table.row(shown(row, hasNames)));
+        return table.lines();
     }
 
-    private Object[] cells(JsonNode feature) {
+    private static Row row(JsonNode feature) {
         JsonNode properties = feature.path("properties");
         String payload = StateValues.line(properties.path("payloads"));
-        return shown(
+        return new Row(
                 Math.round(properties.path("distance").asDouble()) + " m",
                 feature.path("id").asText(),
+                properties.path("name").textValue(),
                 place(feature.path("geometry")),
                 properties.path("eventTime").asText("-").replaceFirst("\\.\\d+", ""),
                 joined(properties.path("geofences").findValuesAsText("geofence").stream()),
-                joined(properties.path("silent").valueStream().map(JsonNode::asText)),
-                joined(properties.path("alarms").findValuesAsText("rule").stream()),
-                payload.length() > MAX_PAYLOAD_CHARACTERS
-                        ? payload.substring(0, MAX_PAYLOAD_CHARACTERS) + "…"
-                        : payload);
+                List.of(
+                        joined(properties.path("silent").valueStream().map(JsonNode::asText)),
+                        joined(properties.path("alarms").findValuesAsText("rule").stream()),
+                        payload.length() > MAX_PAYLOAD_CHARACTERS
+                                ? payload.substring(0, MAX_PAYLOAD_CHARACTERS) + "…"
+                                : payload));
     }
 
     /** Returns those cells of a row that the answer can fill. A past state does not list geofences. */
-    private Object[] shown(
-            String distance, String entity, String place, String time, String geofences, String... others) {
-        List<String> cells = new ArrayList<>(near == null ? List.of() : List.of(distance));
-        Collections.addAll(cells, entity, place, time);
-        if (at == null) {
-            cells.add(geofences);
+    private Object[] shown(Row row, boolean hasNames) {
+        List<String> cells = new ArrayList<>(near == null ? List.of() : List.of(row.distance()));
+        cells.add(row.entity());
+        if (hasNames) {
+            cells.add(Objects.toString(row.name(), "-"));
         }
-        Collections.addAll(cells, others);
+        Collections.addAll(cells, row.place(), row.time());
+        if (at == null) {
+            cells.add(row.geofences());
+        }
+        cells.addAll(row.others());
         return cells.toArray();
     }
 
@@ -339,10 +364,11 @@ public final class StateCommand implements Callable<Integer> {
         }
         // The arrival of a late or replayed message can be after the past time.
         String arrival = feature.has("at") ? "recorded" : "last heard";
-        Table table = new Table()
-                .row("entity", feature.path("id").asText())
-                .row("place", place)
-                .row(arrival, properties.path("lastHeard").asText("never"));
+        Table table = new Table().row("entity", feature.path("id").asText());
+        if (properties.hasNonNull("name")) {
+            table.row("name", properties.path("name").asText());
+        }
+        table.row("place", place).row(arrival, properties.path("lastHeard").asText("never"));
         properties.path("categories").forEach(each -> table.row("category", each.asText()));
         properties.path("silent").forEach(each -> table.row("silent", each.asText()));
         for (JsonNode each : properties.path("alarms")) {

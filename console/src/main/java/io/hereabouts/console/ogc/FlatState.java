@@ -57,6 +57,8 @@ final class FlatState {
 
     private static Map<String, Fields.Type> fixed() {
         Map<String, Fields.Type> fixed = new LinkedHashMap<>();
+        // This column is not called "name", because many payloads have a field with that name.
+        fixed.put("entityName", Fields.Type.TEXT);
         fixed.put("eventTime", Fields.Type.TIME);
         // The other times are declared as text, because GDAL turns a condition on any field of type TIME into the
         // parameter datetime, which tests eventTime.
@@ -76,6 +78,9 @@ final class FlatState {
     static Map<String, JsonNode> of(JsonNode feature) {
         JsonNode state = feature.path("properties");
         Map<String, JsonNode> row = new LinkedHashMap<>();
+        if (state.hasNonNull("name")) {
+            row.put("entityName", state.get("name"));
+        }
         Stream.of("eventTime", "lastHeard", "fixTime", "accuracy")
                 .filter(state::hasNonNull)
                 .forEach(name -> row.put(name, state.get(name)));

@@ -40,10 +40,12 @@ public final class OgcApi {
 
     private record Categories(SortedMap<String, FeatureCollection> byId) {}
 
+    private record StateReader(EntityScope scope, boolean hasNames) {}
+
     private final IndexedWorld world;
 
     /** The collection {@code state} for each kind of reader. A collection remembers the fields of its entities. */
-    private final LoadingCache<EntityScope, StateCollection> states;
+    private final LoadingCache<StateReader, StateCollection> states;
 
     private final ApiDefinition definition = new ApiDefinition(OgcApi.class);
 
@@ -57,7 +59,7 @@ public final class OgcApi {
         this.world = world;
         this.states = Caffeine.newBuilder()
                 .maximumSize(MAX_STATE_COLLECTIONS)
-                .build(scope -> new StateCollection(state.states(scope)));
+                .build(reader -> new StateCollection(state.states(reader.scope()), reader.hasNames()));
     }
 
     public void addTo(Routes routes) {
@@ -111,7 +113,7 @@ public final class OgcApi {
     }
 
     private StateCollection state(Caller caller) {
-        return states.get(caller.state());
+        return states.get(new StateReader(caller.state(), caller.may(Permission.READ_WORLD)));
     }
 
     private SortedMap<String, FeatureCollection> categories() throws WorldUnavailableException {

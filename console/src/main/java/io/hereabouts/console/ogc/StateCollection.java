@@ -22,12 +22,14 @@ final class StateCollection extends FeatureCollection {
     private static final int PAUSE_PER_SCAN = 4;
 
     private final EntityStates state;
+    private final boolean hasNames;
 
     private volatile @Nullable Fields fields;
     private long nextScan;
 
-    StateCollection(EntityStates state) {
+    StateCollection(EntityStates state, boolean hasNames) {
         this.state = state;
+        this.hasNames = hasNames;
     }
 
     @Override
@@ -52,7 +54,7 @@ final class StateCollection extends FeatureCollection {
                         entity.id(),
                         entity.geometry(),
                         OptionalLong.of(entity.eventTime()),
-                        () -> FlatState.of(entity.feature())));
+                        () -> FlatState.of(entity.feature(hasNames))));
     }
 
     @Override

@@ -111,7 +111,7 @@ public final class LatestState implements AutoCloseable {
         }
         ObjectNode members = JsonNodeFactory.instance.objectNode();
         members.set("behind", behind(caller, warnings));
-        return new StateView(rows(caller), join, members, warnings);
+        return new StateView(caller, rows(caller), join, members, warnings);
     }
 
     /** Returns the rows that are loaded so far. */

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.map.Clusters;
-import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geometry.MarkerPoint;
@@ -132,7 +131,7 @@ record Overview(
     }
 
     private String label(StateRow row) {
-        String name = name(row);
+        String name = hasNames ? row.name() : null;
         return name == null ? row.id() : row.id() + " " + name;
     }
 
@@ -142,11 +141,6 @@ record Overview(
                 .filter(Objects::nonNull)
                 .map(StandardCharsets.UTF_8::decode)
                 .collect(Collectors.joining(" "));
-    }
-
-    private @Nullable String name(StateRow row) {
-        PhysicalEntity physical = row.physical();
-        return physical == null || !hasNames ? null : WorldIndex.name(physical);
     }
 
     /**
@@ -174,13 +168,10 @@ record Overview(
 
     private ObjectNode feature(StateRow row, boolean hasDetails) {
         ObjectNode state = hasDetails
-                ? StateFeatures.of(row, OptionalDouble.empty())
-                : StateFeatures.withoutDetails(row, OptionalDouble.empty());
+                ? StateFeatures.of(row, OptionalDouble.empty(), hasNames)
+                : StateFeatures.withoutDetails(row, OptionalDouble.empty(), hasNames);
         state.putPOJO("geometry", row.hasPlace() ? MarkerPoint.of(row.geometry()) : null);
-        state.withObjectProperty("properties")
-                .put("name", name(row))
-                .put("shape", row.isShape())
-                .put("alarmed", row.isAlarmed());
+        state.withObjectProperty("properties").put("shape", row.isShape()).put("alarmed", row.isAlarmed());
         return state;
     }
 

@@ -139,7 +139,7 @@ public final class PastStates {
                 .put("at", Timestamps.format(selection.at().toEpochMilli()))
                 .put("since", Timestamps.format(since.toEpochMilli()))
                 .putPOJO("recording", recording);
-        return new StateView(rows, loaded.join, members, warnings);
+        return new StateView(caller, rows, loaded.join, members, warnings);
     }
 
     /** Returns the positions at a past time, for queries that follow an entity. */

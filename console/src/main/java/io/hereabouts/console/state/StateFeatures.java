@@ -17,9 +17,10 @@ final class StateFeatures {
      * the tree needs a serializer for it.
      *
      * @param metres the distance from the origin of the query, written as the property {@code distance} if present
+     * @param hasNames whether the reader may see the names in the world model
      */
-    static ObjectNode of(StateRow entity, OptionalDouble metres) {
-        ObjectNode feature = withoutDetails(entity, metres);
+    static ObjectNode of(StateRow entity, OptionalDouble metres, boolean hasNames) {
+        ObjectNode feature = withoutDetails(entity, metres, hasNames);
         ObjectNode properties = feature.withObjectProperty("properties");
         ArrayNode categories = properties.putArray("categories");
         PhysicalEntity physical = entity.physical();
@@ -47,7 +48,7 @@ final class StateFeatures {
      * Returns the same Feature as {@link #of}, but with null for the lists that can be long: {@code categories}, {@code
      * geofences}, {@code alarms} and {@code payloads}.
      */
-    static ObjectNode withoutDetails(StateRow entity, OptionalDouble metres) {
+    static ObjectNode withoutDetails(StateRow entity, OptionalDouble metres, boolean hasNames) {
         ObjectNode feature =
                 JsonNodeFactory.instance.objectNode().put("type", "Feature").put("id", entity.id());
         feature.putPOJO("geometry", entity.hasPlace() ? entity.geometry() : null);
@@ -55,6 +56,7 @@ final class StateFeatures {
         ObjectNode properties = feature.putObject("properties");
         metres.ifPresent(distance -> properties.put("distance", Math.round(distance * 1_000) / 1_000.0));
         properties
+                .put("name", hasNames ? entity.name() : null)
                 .put("lastHeard", entity.hasPublished() ? Timestamps.format(entity.lastHeard()) : null)
                 .put("eventTime", entity.hasPublished() ? Timestamps.format(entity.eventTime()) : null)
                 .put("fixTime", entity.hasFix() ? Timestamps.format(entity.eventTime()) : null)

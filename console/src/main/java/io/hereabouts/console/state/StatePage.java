@@ -54,9 +54,13 @@ public record StatePage(List<Match> matches, @Nullable Cursor next) {
             return entity.eventTime();
         }
 
-        /** Decodes the payloads, and returns the Feature that {@code /api/state} sends. */
-        public ObjectNode feature() {
-            return StateFeatures.of(entity, metres);
+        /**
+         * Decodes the payloads, and returns the Feature that {@code /api/state} sends.
+         *
+         * @param hasNames whether the reader may see the names in the world model
+         */
+        public ObjectNode feature(boolean hasNames) {
+            return StateFeatures.of(entity, metres, hasNames);
         }
 
         StateRow entity() {

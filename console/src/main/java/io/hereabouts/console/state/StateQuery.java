@@ -66,12 +66,12 @@ public final class StateQuery {
      * Runs the query like {@link #run(VisibleStates, WorkBudget)}, and adds a Feature for each match to an array. The
      * page also ends when these Features have reached {@link AnswerBudget#PAGE_BYTES}.
      */
-    StatePage run(VisibleStates states, WorkBudget budget, ArrayNode features) {
+    StatePage run(VisibleStates states, WorkBudget budget, ArrayNode features, boolean hasNames) {
         AnswerBudget bytes = AnswerBudget.ofPage(Request.JSON);
         return run(states, budget, match -> {
             boolean fits = !bytes.isSpent();
             if (fits) {
-                features.add(bytes.charge(match.feature()));
+                features.add(bytes.charge(match.feature(hasNames)));
             }
             return fits;
         });

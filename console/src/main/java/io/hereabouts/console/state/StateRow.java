@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.ops.HeapSizes;
@@ -223,6 +224,12 @@ final class StateRow {
     @Nullable
     PhysicalEntity physical() {
         return physical;
+    }
+
+    /** Returns the entity's name in the world model, which only a reader with {@code read-world} may see. */
+    @Nullable
+    String name() {
+        return physical == null ? null : WorldIndex.name(physical);
     }
 
     short serial() {

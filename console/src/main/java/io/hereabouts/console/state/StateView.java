@@ -7,6 +7,8 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.security.HttpAuthenticator.Caller;
+import io.hereabouts.security.Permission;
 import io.hereabouts.world.WorldUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ final class StateView {
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
 
     private final VisibleStates rows;
+    private final boolean hasNames;
     private final WorldJoin join;
     private final ObjectNode members;
     private final List<String> warnings;
@@ -36,8 +39,9 @@ final class StateView {
      *
      * @param members the members of the answer that say which time the rows show, and how complete they are
      */
-    StateView(VisibleStates rows, WorldJoin join, ObjectNode members, List<String> warnings) {
+    StateView(Caller caller, VisibleStates rows, WorldJoin join, ObjectNode members, List<String> warnings) {
         this.rows = rows;
+        this.hasNames = caller.may(Permission.READ_WORLD);
         this.join = join;
         this.members = members;
         this.warnings = new ArrayList<>(warnings);
@@ -59,7 +63,7 @@ final class StateView {
         } catch (WorldUnavailableException e) {
             warnings.add(NO_WORLD + e.getMessage());
         }
-        return complete(StateFeatures.of(entity, OptionalDouble.empty()));
+        return complete(StateFeatures.of(entity, OptionalDouble.empty(), hasNames));
     }
 
     /**
@@ -72,7 +76,8 @@ final class StateView {
         ObjectNode collection = JsonNodeFactory.instance.objectNode().put("type", "FeatureCollection");
         StatePage page;
         try {
-            page = query.run(rows, deadline("narrow the query with within or bbox"), collection.putArray("features"));
+            page = query.run(
+                    rows, deadline("narrow the query with within or bbox"), collection.putArray("features"), hasNames);
         } catch (TooComplexException e) {
             throw new HttpStatusException(422, String.valueOf(e.getMessage()));
         }

@@ -16,7 +16,7 @@ public final class OgcAnswers {
     public static List<JsonNode> about(EntityStates states, String entity)
             throws WorldUnavailableException, InterruptedException {
         Documents documents = new Documents("http://localhost/ogc");
-        StateCollection collection = new StateCollection(states);
+        StateCollection collection = new StateCollection(states, true);
         return List.of(
                 documents
                         .items(collection, Map.of("limit", "10000"), Instant.EPOCH)

@@ -138,7 +138,7 @@ class StateAnswersFuzzTest {
         for (StateConditions selection : List.of(StateConditions.ALL, filtered)) {
             ArrayNode features = JsonNodeFactory.instance.arrayNode();
             new StateQuery(selection, null, StatePage.Cursor.START, QueryParser.MAX_LIMIT)
-                    .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
+                    .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features, true);
             answers.add(features);
         }
         answers.add(new Overview(

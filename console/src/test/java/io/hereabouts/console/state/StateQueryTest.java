@@ -246,7 +246,7 @@ class StateQueryTest {
                 .containsExactly("bus");
         assertThat(ids("filter=topic == 'route/1'")).containsExactly("bus");
         assertThat(ids("filter=payload == 40")).containsExactly("meter");
-        assertThat(matches("prefix=bus", null).get(0).feature().findValuesAsText("topic"))
+        assertThat(matches("prefix=bus", null).get(0).feature(true).findValuesAsText("topic"))
                 .containsExactly("route/1", "route/2");
     }
 
@@ -260,7 +260,8 @@ class StateQueryTest {
         }
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
 
-        StatePage page = parse("limit=400", null).run(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
+        StatePage page =
+                parse("limit=400", null).run(large.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features, true);
 
         assertThat(Request.JSON.writeValueAsBytes(features).length).isBetween(4 << 20, 5 << 20);
         assertThat(page.next())

@@ -199,19 +199,15 @@ export function activity(id, site, open) {
     const names = new Map();
 
     /**
-     * Fetches the names of a few more of the entities that the card lists, because the latest state has no names. An
-     * entity without categories is not in the world model.
+     * Fetches the names of a few more of the geofences that the card lists, of which the state has only the ids.
      *
      * @param {StateFeature | null} latest
-     * @param {StateFeature[]} others
      */
-    async function loadNames(latest, others) {
+    async function loadNames(latest) {
         if (!session.permissions.readWorld) return;
         const ids = latest?.properties.geofences?.slice(0, MAX_INSIDE).map(({ geofence }) => geofence) ?? [];
-        ids.push(...others.filter(({ properties }) => properties.categories?.length).map((each) => each.id));
         for (const other of [...new Set(ids)].filter((each) => !names.has(each)).slice(0, NAMES_PER_REFRESH))
             names.set(other, (await settled(get(entityPath(other)))).value?.name);
-        for (const each of others) each.properties.name = names.get(each.id);
     }
 
     /** Removes what was read for another time. The next refresh fills the card again. */
@@ -228,10 +224,7 @@ export function activity(id, site, open) {
                 session.permissions.readState && site ? occupantsOf(site) : null,
                 loadMembers(id),
             ]);
-            await loadNames(
-                latest,
-                [inside, ...members].flatMap((list) => list?.features ?? []),
-            );
+            await loadNames(latest);
             if (time !== shownTime) return null;
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             const hint = session.permissions.readWorld

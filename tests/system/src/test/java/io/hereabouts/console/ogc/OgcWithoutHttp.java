@@ -12,7 +12,7 @@ public final class OgcWithoutHttp {
 
     public static JsonNode features(EntityStates states) throws Exception {
         return new Documents("http://localhost/ogc")
-                .items(new StateCollection(states), Map.of("limit", "100"), Instant.EPOCH)
+                .items(new StateCollection(states, true), Map.of("limit", "100"), Instant.EPOCH)
                 .content()
                 .path("features");
     }

@@ -49,7 +49,7 @@ public final class StateWithoutKafka {
     /** Returns the features that {@code /api/state} has for these parameters. */
     public JsonNode search(Map<String, String> parameters, Instant now) throws Exception {
         ArrayNode features = Request.JSON.createArrayNode();
-        parser(parameters).parse(null, now).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features);
+        parser(parameters).parse(null, now).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features, true);
         return features;
     }
 
