@@ -81,6 +81,7 @@ nav:
           - guides/neighborhoods.md
           - guides/geofences.md
           - guides/mqtt.md
+          - guides/programs.md
       - Track devices:
           - guides/devices.md
           - guides/brokers.md

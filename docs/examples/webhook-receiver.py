@@ -1,7 +1,8 @@
-"""Receives webhooks on port 8099, and prints each event once. Usage: webhook-receiver.py [SECRET_FILE]"""
+"""Receives webhooks on port 8099, and raises one alert for each event. Usage: webhook-receiver.py [SECRET_FILE]"""
 
 import base64
 import hmac
+import json
 import sys
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -9,6 +10,13 @@ from pathlib import Path
 
 TOLERANCE_SECONDS = 300
 seen = set()  # A real receiver stores the ids together with the results of their events.
+
+
+def alert(event):
+    """Prints the event. Send your own email or text message here. After an exception, the event is posted again."""
+    who = event["entityName"] or event["entity"]
+    place = event["geofenceName"] or event.get("geofence")
+    print(f"{event['rule']}: {event['event']} {who}" + (f" at {place}" if place else ""), flush=True)
 
 
 def is_authentic(headers, body):
@@ -29,7 +37,7 @@ class Receiver(BaseHTTPRequestHandler):
             self.send_error(401)
             return
         if self.headers["webhook-id"] not in seen:
-            print(body.decode(), flush=True)
+            alert(json.loads(body))
             seen.add(self.headers["webhook-id"])
         self.send_response(204)
         self.end_headers()
