@@ -10,8 +10,6 @@ import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,10 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -67,8 +63,6 @@ public final class Demo {
     private final Town town;
     private final Mqtt5ClientBuilder edge;
     private final int rate;
-    private final MeterRegistry metrics;
-    private final Consumer<String> print;
     private final Consumer<String> trace;
     private final List<DemoSubscriber> subscribers = new ArrayList<>();
     private final Semaphore arrivals = new Semaphore(0);
@@ -78,23 +72,12 @@ public final class Demo {
      * Prepares a demo against a running edge whose world model contains this town.
      *
      * @param rate the readings per second of all detectors together, at least 1
-     * @param metrics the edge's registry, from which the counts of dropped messages are read
-     * @param print receives each line of the final table
      * @param trace receives a line for each subscription and each delivery, from several threads
      */
-    public Demo(
-            Town town,
-            String host,
-            int port,
-            int rate,
-            MeterRegistry metrics,
-            Consumer<String> print,
-            Consumer<String> trace) {
+    public Demo(Town town, String host, int port, int rate, Consumer<String> trace) {
         this.town = town;
         this.edge = Mqtt5Client.builder().serverHost(host).serverPort(port);
         this.rate = rate;
-        this.metrics = metrics;
-        this.print = print;
         this.trace = trace;
     }
 
@@ -106,13 +89,15 @@ public final class Demo {
     }
 
     /**
-     * Runs the demo until the duration has elapsed or {@code end} is counted down, and then prints a table of the
-     * results.
+     * What the demo's own subscribers have received. Other clients of the edge have no part in it.
      *
-     * @return true if every expected message arrived exactly once or was counted as dropped, and no other message
-     *     arrived
+     * @param table the lines for the user
+     * @param isExact whether every expected message arrived exactly once, and no other message arrived
      */
-    public boolean run(Duration duration, CountDownLatch end) throws InterruptedException {
+    public record Report(List<String> table, boolean isExact) {}
+
+    /** Runs the demo until the duration has elapsed or {@code end} is counted down. */
+    public Report run(Duration duration, CountDownLatch end) throws InterruptedException {
         // The buses start first, so that the map shows them as early as possible.
         DemoBuses buses = new DemoBuses(town, edge);
         buses.start(trace);
@@ -209,39 +194,25 @@ public final class Demo {
                 .sum();
     }
 
-    private Map<String, Long> dropsByReason() {
-        Map<String, Long> drops = new TreeMap<>();
-        for (Counter counter :
-                metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters()) {
-            if (counter.count() > 0) {
-                drops.merge(String.valueOf(counter.getId().getTag("reason")), (long) counter.count(), Long::sum);
-            }
-        }
-        return drops;
-    }
-
-    private boolean report(DemoBuses.Totals events) {
+    private Report report(DemoBuses.Totals events) {
+        List<String> table = new ArrayList<>();
         List<String> violations = new ArrayList<>();
-        print.accept("");
-        print.accept(String.format(ROW, "subscriber", "published", "expected", "delivered"));
+        table.add("");
+        table.add(String.format(ROW, "subscriber", "published", "expected", "delivered"));
         for (DemoSubscriber subscriber : subscribers) {
             ReadingCheck check = subscriber.check();
-            print.accept(String.format(ROW, subscriber.name(), published, check.expected(), check.delivered()));
+            table.add(String.format(ROW, subscriber.name(), published, check.expected(), check.delivered()));
             check.violations().forEach(violation -> violations.add(subscriber.name() + ": " + violation));
         }
-        print.accept(
-                String.format(ROW, DemoBuses.SUBSCRIBER, events.published(), events.expected(), events.delivered()));
-        Map<String, Long> drops = dropsByReason();
-        print.accept("dropped by reason: " + (drops.isEmpty() ? "none" : drops));
-        long dropped = drops.values().stream().mapToLong(Long::longValue).sum();
-        if (missing() != dropped) {
-            violations.add(missing() + " readings are missing, but the edge has counted " + dropped + " drops");
+        table.add(String.format(ROW, DemoBuses.SUBSCRIBER, events.published(), events.expected(), events.delivered()));
+        if (missing() > 0) {
+            violations.add(missing() + " readings are missing");
         }
         if (!events.isExact()) {
             violations.add("the depot's events differ from where the buses drove");
         }
-        violations.forEach(print);
-        print.accept(violations.isEmpty() ? "all invariants hold" : "invariants are VIOLATED");
-        return violations.isEmpty();
+        table.addAll(violations);
+        table.add(violations.isEmpty() ? "all invariants hold" : "invariants are VIOLATED");
+        return new Report(table, violations.isEmpty());
     }
 }

@@ -16,7 +16,10 @@ import io.hereabouts.runtime.settings.DurationConverter;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,12 +49,14 @@ import picocli.CommandLine.Spec;
                     + " town's traffic detectors with three neighborhoods and a plain topic filter, and to the buses"
                     + " that enter and leave the depot. Each bus receives a retained message when it approaches"
                     + " roadworks.",
-            "At the end, the demo prints how many messages were expected and delivered. The exit code is"
-                    + " 0 if all of them arrived."
+            "With --for, the demo ends with a table of the messages that its own subscribers expected and received."
+                    + " The exit code is then 0 only if all of them arrived."
         },
         footer = {"hereabouts demo", "hereabouts demo --for 20s --verbose"})
 public final class DemoCommand implements Callable<Integer> {
 
+    private static final int PROBE_MILLIS = 1000;
+    private static final Pattern PORT_VARIABLE = Pattern.compile("HEREABOUTS_(MQTT|CONSOLE)_PORT");
     private static final Pattern ADDRESS_VARIABLE = Pattern.compile("HEREABOUTS_(MQTT|CONSOLE|HTTP)_(HOST|PORT|URL)");
 
     @Option(
@@ -70,16 +75,14 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
-            defaultValue = "0",
-            description = "MQTT port; default: any free port")
-    private int port;
+            description = "MQTT port; default: 1883, or any free port if that one is in use")
+    private @Nullable Integer port;
 
     @Option(
             names = "--console-port",
             paramLabel = "PORT",
-            defaultValue = "0",
-            description = "HTTP port of the console; default: any free port")
-    private int consolePort;
+            description = "HTTP port of the console; default: 8080, or any free port if that one is in use")
+    private @Nullable Integer consolePort;
 
     @Option(
             names = "--field",
@@ -150,25 +153,57 @@ public final class DemoCommand implements Callable<Integer> {
             print("metrics and health: http://127.0.0.1:" + endpoint.port() + "/metrics, /health/ready");
             print(console);
             Consumer<String> trace = verbose ? line -> printOrEnd(line, end) : line -> {};
-            return new Demo(town.join(), "127.0.0.1", stack.mqttPort(), rate, endpoint.metrics(), this::print, trace)
-                    .run(limit, end);
+            Demo.Report report = new Demo(town.join(), "127.0.0.1", stack.mqttPort(), rate, trace).run(limit, end);
+            if (duration == null) {
+                return true;
+            }
+            report.table().forEach(this::print);
+            return report.isExact();
         }
     }
 
-    /** Ignores the user's settings, apart from the addresses in a container, so that no real system is changed. */
+    /**
+     * Ignores the user's settings, so that no real system is changed. The exceptions are the ports at which commands
+     * such as {@code pub} and {@code state} look for a server, and the addresses in a container.
+     */
     private StackSettings settings(Path directory) throws InvalidSettingsException {
-        Map<String, String> own =
-                new HashMap<>(Map.of("mqtt.port", "" + port, "console.port", "" + consolePort, "http.port", "0"));
-        Map<String, String> environment = new HashMap<>();
-        if (inContainer) {
-            own.values().removeIf("0"::equals);
-            environment.putAll(System.getenv());
-            environment.keySet().removeIf(ADDRESS_VARIABLE.asMatchPredicate().negate());
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        Pattern kept = inContainer ? ADDRESS_VARIABLE : PORT_VARIABLE;
+        environment.keySet().removeIf(kept.asMatchPredicate().negate());
+        StackSettings usual = Settings.load(Optional.empty(), Map.of(), environment);
+        Map<String, String> own = new HashMap<>();
+        own.put("mqtt.port", String.valueOf(choosePort(port, usual.mqtt().port(), "--port")));
+        own.put(
+                "console.port",
+                String.valueOf(choosePort(consolePort, usual.console().port(), "--console")));
+        if (!inContainer) {
+            own.put("http.port", "0");
         }
         own.put("kafka.port", "0");
         own.put("data", directory.toString());
         own.put("webhooks.secrets-directory", directory.resolve("secrets").toString());
         return Settings.load(Optional.empty(), own, environment);
+    }
+
+    /**
+     * Returns the port that the user has chosen, or else the usual port if it is free, or else 0 for any port.
+     *
+     * @param option the option by which other commands are directed to that port
+     */
+    private int choosePort(@Nullable Integer chosen, int usual, String option) {
+        if (chosen != null) {
+            return chosen;
+        }
+        // Trying to bind would prove nothing on macOS, which binds 127.0.0.1 beside a server on all addresses.
+        try (Socket probe = new Socket()) {
+            probe.connect(new InetSocketAddress("127.0.0.1", usual), PROBE_MILLIS);
+        } catch (IOException nobodyListens) {
+            return usual;
+        }
+        spec.commandLine()
+                .getErr()
+                .println("port " + usual + " is in use, so other commands need " + option + " to find the demo");
+        return 0;
     }
 
     private Duration limit() throws InputException {

@@ -69,7 +69,11 @@ class HelpExamplesIT {
                 "PATH",
                 Launcher.home().resolve("bin") + ":" + System.getenv("PATH"),
                 "HEREABOUTS_JAVA_OPTS",
-                Launcher.JAVA_OPTIONS));
+                Launcher.JAVA_OPTIONS,
+                "HEREABOUTS_MQTT_PORT",
+                "0",
+                "HEREABOUTS_CONSOLE_PORT",
+                "0"));
         runWithoutAServer();
 
         environment.putAll(Map.of(

@@ -98,7 +98,7 @@ class HostIT {
 
     @Test
     void shouldDeleteWhatAKilledDemoHasLeft() throws Exception {
-        try (ShellCommand killed = start("demo")) {
+        try (ShellCommand killed = start("demo --port 0 --console-port 0")) {
             await().atMost(Duration.ofMinutes(2)).until(() -> {
                 try (Stream<Path> demos = Files.list(temporary)) {
                     return demos.anyMatch(demo -> Files.exists(demo.resolve("kafka")));
@@ -107,7 +107,7 @@ class HostIT {
             kill(killed);
         }
 
-        try (ShellCommand demo = start("demo --field --for 3s")) {
+        try (ShellCommand demo = start("demo --port 0 --console-port 0 --field --for 3s")) {
             assertThat(demo.awaitExit()).as("%s", demo).isZero();
         }
 

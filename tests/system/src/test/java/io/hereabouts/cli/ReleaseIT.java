@@ -51,7 +51,7 @@ class ReleaseIT {
 
     @Test
     void shouldRunTheDemo() throws Exception {
-        assertThat(run("hereabouts demo --for 3s")).contains("all invariants hold");
+        assertThat(run("hereabouts demo --port 0 --console-port 0 --for 3s")).contains("all invariants hold");
     }
 
     @Test

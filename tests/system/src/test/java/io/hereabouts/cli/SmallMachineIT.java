@@ -22,7 +22,9 @@ class SmallMachineIT {
 
     @Test
     void shouldRunTheDemoInOneGigabyte() throws Exception {
-        try (ChildProcess demo = Launcher.command("demo").heap(HEAP_MEGABYTES).start()) {
+        try (ChildProcess demo = Launcher.command("demo", "--port=0", "--console-port=0")
+                .heap(HEAP_MEGABYTES)
+                .start()) {
             try (MqttTestClient visitor = MqttTestClient.connected(demo.port("mqtt"), "visitor")) {
                 visitor.subscribe("#", AT_MOST_ONCE);
                 await().atMost(Duration.ofMinutes(2))

@@ -206,7 +206,6 @@ final class Walkthrough implements AutoCloseable {
                     demo, () -> console.get("/api/state?prefix=detector").body().contains("detector/"));
             assertThat(demo.standardOutput()).containsPattern(ENDS_WITH_URL);
             demo.terminate();
-            assertThat(demo.output()).contains("all invariants hold");
         } else if (line.startsWith("mosquitto_sub ")) {
             // mosquitto_sub prints nothing when the SUBACK arrives.
             double before = subscriptions();

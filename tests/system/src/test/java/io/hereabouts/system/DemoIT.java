@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ class DemoIT {
     Path directory;
 
     @Test
-    void shouldAccountForEveryDelivery() throws Exception {
+    void shouldAccountForEveryDeliveryOfItsOwnSubscribers() throws Exception {
         StackSettings settings = Settings.load(
                 Optional.empty(), Map.of("data", directory.toString(), "kafka.port", "0", "mqtt.port", "0"), Map.of());
         MeterRegistry metrics = new SimpleMeterRegistry();
@@ -39,16 +40,27 @@ class DemoIT {
         List<String> lines = new CopyOnWriteArrayList<>();
         try (EmbeddedStack stack = EmbeddedStack.launchWithTracker(
                         settings, metrics, town.entities(), EmbeddedStack.health(), line -> {});
-                MqttTestClient events = MqttTestClient.connected(stack.mqttPort(), "events")) {
+                MqttTestClient events = MqttTestClient.connected(stack.mqttPort(), "events");
+                MqttTestClient visitor = MqttTestClient.builder(stack.mqttPort(), "visitor")
+                        .manualAcknowledgement()
+                        .build()) {
             stack.wiring().applyRules(Demo.rules());
             stack.awaitTracker();
             events.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
-            Demo demo = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add);
+            visitor.connect().subscribe("traffic/#", MqttQos.AT_LEAST_ONCE);
+            CompletableFuture<Void> leaving = CompletableFuture.runAsync(() -> {
+                await().until(() -> !visitor.received().isEmpty());
+                visitor.disconnect();
+            });
+            Demo demo = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, lines::add);
 
-            boolean balanced = demo.run(Duration.ofSeconds(12), new CountDownLatch(1));
+            Demo.Report report = demo.run(Duration.ofSeconds(12), new CountDownLatch(1));
 
-            lines.stream().skip(Math.max(0, lines.size() - 12)).forEach(System.out::println);
-            assertThat(balanced).isTrue();
+            leaving.join();
+            assertThat(metrics.find("hereabouts.edge.dropped").tag("qos", "1").counters())
+                    .as("the messages that the visitor has left unread")
+                    .anyMatch(counter -> counter.count() > 0);
+            assertThat(report.isExact()).as("%s", report.table()).isTrue();
             assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
             assertThat(lines)
                     .map(line -> line.replaceAll(" +", " "))
