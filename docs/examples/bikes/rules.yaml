@@ -12,3 +12,6 @@ alarms:
     clear: payload.bikes > 10
     # The first sum of a district may include only some of its stations, so the alarm waits for 15 seconds.
     for: 15
+history:
+  stations: {topic: 'readings/station/#'}
+  districts: {topic: '$hereabouts/aggregates/bikes/#'}

@@ -90,6 +90,7 @@ async function start() {
         views.includes('subscribe') && import('./builder/builder.js'),
         session.topicFilters.length > 0 && import('./live/live.js'),
         views.includes('rules') && import('./rules/rules.js'),
+        views.includes('rules') && import('./rules/radii.js'),
         views.includes('operations') && import('./operations/operations.js'),
     ]);
     nav.hidden = false;

@@ -5,7 +5,7 @@ import { get, latest, PAST_MILLIS, poll, pollShown, session, settled } from '../
 import { $, fill, findAll, h, patch } from '../common/dom.js';
 import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
 import { inspect, searchResult } from '../card/inspector.js';
-import { fitDegrees, map, mapSize } from '../map/map.js';
+import { fitDegrees, isPlaced, map, mapSize } from '../map/map.js';
 import { bboxParameter, fieldSummary, warningOf } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
 import { record, stateValues } from '../common/readings.js';
@@ -18,6 +18,7 @@ import { answered, wantedTime } from './timeline.js';
 import { count, number } from '../common/values.js';
 
 /** @import { Overview, RecentEvents, StateFeature } from '#api' */
+/** @import { Coordinate } from 'ol/coordinate.js' */
 
 const PAGE = 100;
 const MAX_LISTED = 1000;
@@ -45,12 +46,18 @@ let events = [];
 
 /**
  * Whether the map may still move by itself to the largest cluster of entities. It does so at first, and whenever the
- * number of entities has doubled, as when a replay begins. This stops once a link or the user has positioned the map.
+ * number of entities has doubled, as when a replay begins, or the last marker has left the view. This stops once a link
+ * or the user has positioned the map.
  */
 let mayFit = !state.map && !state.entity && !state.follow;
 
 /** The number of entities when the map was last fitted to them. */
 let fitted = 0;
+
+let hadMarkerInView = false;
+
+/** @param {Coordinate} coordinate */
+const isInView = (coordinate) => ol.extent.containsCoordinate(map.getView().calculateExtent(), coordinate);
 
 /**
  * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
@@ -188,7 +195,9 @@ async function load(time, signal) {
     const query = { q, limit, silent: isNow && $('now-silent').checked, alarmed: isNow && $('now-alarmed').checked };
     if (mayFit && isNow && (time == null || !fitted) && (overview?.entities ?? 1) > 2 * fitted) {
         const { densest, entities } = await get('overview', { limit: 0, ...atParameter(time) }, signal);
-        if (densest && mayFit) fitDegrees(densest);
+        // Zooming to the first vehicle would hide the places among which it drives.
+        const isFirstInView = densest && entities === 1 && isPlaced() && isInView(ol.proj.fromLonLat(densest.slice(2)));
+        if (densest && mayFit && !isFirstInView) fitDegrees(densest);
         if (densest) fitted = entities;
     }
     const { field } = state;
@@ -199,6 +208,11 @@ async function load(time, signal) {
     overview = answer;
     for (const { id, properties } of overview.list) record(id, properties.payloads ?? [], properties.lastHeard);
     showOverview(overview, field);
+    if (time == null && overview.matches === overview.entities) {
+        const hasMarkerInView = overview.crowd != null || [...things.now.values()].some(({ to }) => isInView(to));
+        if (hadMarkerInView && !hasMarkerInView) fitted = 0;
+        hadMarkerInView = hasMarkerInView;
+    }
     return overview;
 }
 

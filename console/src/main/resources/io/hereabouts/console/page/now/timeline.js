@@ -9,7 +9,7 @@ import { isBehind, recordingNotices, withStoredRules } from '../history/recordin
 import { timeShown } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
 import { MOVE_MILLIS } from '../map/things.js';
-import { clock, duration, now, shortClock, shownTime, zonedClock } from '../common/time.js';
+import { atParameter, clock, duration, now, shortClock, shownTime, zonedClock } from '../common/time.js';
 
 /** @import { Overview } from '#api' */
 /** @import { Child } from '#elements' */
@@ -43,6 +43,7 @@ let present = null;
 let end = NaN;
 
 let isPlaying = false;
+let isFindingStart = false;
 /** @type {number | undefined} */
 let nextFrame;
 let frameRequestedAt = 0;
@@ -100,13 +101,36 @@ function setPlaying(on) {
     render();
 }
 
-function togglePlay() {
+/** Returns the first time on the slider at which the map has an entity, or null if its end has none either. */
+async function firstFrame() {
+    const { length, step } = currentSpan();
+    const hasEntities = async (/** @type {number} */ time) =>
+        (await get('overview', { limit: 0, ...atParameter(time) })).entities > 0;
+    let [empty, filled] = [end - length, end];
+    if (await hasEntities(empty)) return empty;
+    if (!(await hasEntities(filled))) return null;
+    while (filled - empty > step) {
+        const middle = empty + Math.ceil((filled - empty) / step / 2) * step;
+        if (await hasEntities(middle)) filled = middle;
+        else empty = middle;
+    }
+    return filled;
+}
+
+async function togglePlay() {
     const time = wantedTime();
     setPlaying(!isPlaying);
     if (!isPlaying) return;
     frameRequestedAt = performance.now();
-    if (time == null || time === end) seek(end - currentSpan().length);
-    else move(1);
+    if (time != null && time !== end) return move(1);
+    isFindingStart = true;
+    const { value: first } = await settled(firstFrame());
+    isFindingStart = false;
+    if (!isPlaying || time !== wantedTime()) return;
+    // Without a frame, the page explains at the slider's end why there is nothing to play.
+    setPlaying(first != null);
+    frameRequestedAt = performance.now();
+    seek(first ?? end);
 }
 
 /** Requests the next frame. A replay pauses after its newest message, and live history leads into the present. */
@@ -212,7 +236,8 @@ export async function answered(time, { value, error }) {
     if (time == null && value) notePresent(value);
     isAnswered = time === wantedTime();
     setPlaying(isPlaying && !error);
-    if (isAnswered && isPlaying) nextFrame = setTimeout(advance, frameRequestedAt + MOVE_MILLIS - performance.now());
+    if (isAnswered && isPlaying && !isFindingStart)
+        nextFrame = setTimeout(advance, frameRequestedAt + MOVE_MILLIS - performance.now());
     if (time == null) return;
     if (!isPresentKnown) {
         // A link to a past time has not shown the present.
@@ -234,7 +259,7 @@ slider.onkeydown = (/** @type {KeyboardEvent} */ event) => {
     if (!steps && event.key !== ' ') return;
     event.preventDefault();
     if (steps) move(steps);
-    else togglePlay();
+    else void togglePlay();
 };
 // The field reports the years 2, 20 and 201 while the user types 2017.
 typed.onchange = () => Date.parse(typed.value) > 0 && seek(Date.parse(typed.value));

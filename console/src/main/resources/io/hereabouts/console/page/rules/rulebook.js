@@ -49,11 +49,15 @@ export const versionOf = (response) => Number(response.headers.get('ETag')?.repl
 /** @param {number} version */
 export const ifMatch = (version) => ({ 'If-Match': `"${version}"` });
 
-async function readRules() {
+export async function fetchRules() {
     const response = await request('GET', 'rules', undefined, null, { Accept: 'application/json' });
     // A form sends a large integer back as the same number, such as the id of a chat in the body of a webhook.
     const keys = /** @type {Keys} */ (parseForeign(await response.text(), Reflect.get(JSON, 'rawJSON')));
-    const read = { version: versionOf(response), rules: rulesOf(keys) };
+    return { version: versionOf(response), rules: rulesOf(keys) };
+}
+
+async function readRules() {
+    const read = await fetchRules();
     Object.assign(book, read);
     return read;
 }
