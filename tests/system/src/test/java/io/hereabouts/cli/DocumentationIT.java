@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the README, the getting started page and the tutorials in a fresh copy of the sources, which the first
+ * Follows the README, the getting started page and two guides in a fresh copy of the sources, which the first
  * command builds. {@link Walkthrough} describes how a page is read.
  *
  * <p>The pages use the default ports 1883, 8080, 9092 and 9400. All pages are tested in this one class, because
@@ -18,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class DocumentationIT {
-
-    private static final String CONSOLE = "http://127.0.0.1:8080/";
 
     /** Turns off the optimizing compiler, which would take half of the CPU time of these short runs. */
     private static final Map<String, String> QUICK_JVM = Map.of("HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS);
@@ -65,28 +63,6 @@ class DocumentationIT {
     @Test
     void shouldRunTheHistoryGuide() throws Exception {
         try (Walkthrough reader = new Walkthrough(checkout, "docs/guides/history.md", QUICK_JVM)) {
-            reader.followToEnd();
-        }
-    }
-
-    @Test
-    void shouldRunTheCityTutorial() throws Exception {
-        try (Walkthrough reader = new Walkthrough(checkout, Tutorials.CITY, QUICK_JVM);
-                Tutorials tutorials = new Tutorials(checkout, CONSOLE)) {
-            reader.followUntil(Tutorials.STEP_2);
-            tutorials.city(reader);
-            reader.followToEnd();
-        }
-    }
-
-    @Test
-    void shouldRunTheFleetTutorial() throws Exception {
-        Map<String, String> withSmallHeap =
-                Map.of("HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS + " -Xmx" + SmallMachineIT.HEAP_MEGABYTES + "m");
-        try (Walkthrough reader = new Walkthrough(checkout, Tutorials.FLEET, withSmallHeap);
-                Tutorials tutorials = new Tutorials(checkout, CONSOLE)) {
-            reader.followUntil(Tutorials.STEP_2);
-            tutorials.fleet(reader);
             reader.followToEnd();
         }
     }

@@ -18,9 +18,11 @@ final class Tutorials implements AutoCloseable {
     static final String STEP_2 = "## 2. ";
 
     private static final String STAGE_1_COLOR = "#db2777";
+    private static final String RADIUS_COLOR = "#5f6f86";
+    private static final String[] SELECTED_SENSORS = {"sensor/101", "sensor/102", "sensor/103", "sensor/104"};
     private static final String FORM = "dialog.sheet";
 
-    private final Browser browser = new Browser();
+    private final Browser browser = Browser.ofReader();
     private final Path checkout;
     private final String console;
 
@@ -33,8 +35,11 @@ final class Tutorials implements AutoCloseable {
         openConsole();
         importExample("city/exampleton.osm.pbf", 176);
         importExample("city/sensors.csv", 12);
+        browser.seesPlaces(SELECTED_SENSORS);
         addAggregate();
         selectSensors();
+        browser.seesPlaces(SELECTED_SENSORS);
+        browser.photograph("city-4");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
 
@@ -43,6 +48,8 @@ final class Tutorials implements AutoCloseable {
         browser.sees("#messages", "sensor/101", "sensor/102", "sensor/103", "sensor/104");
         assertThat(browser.text("#messages")).doesNotContain("sensor/109");
         browser.press("#field", "speed");
+        browser.seesMarkers(SELECTED_SENSORS);
+        browser.photograph("city-5");
         browser.press("aside .history", "Record sensor/#");
         browser.press(FORM, "Save");
         browser.sees("aside .history .chart[aria-label$='51, 52, 52, 52.']");
@@ -55,19 +62,33 @@ final class Tutorials implements AutoCloseable {
     void fleet(Walkthrough reader) throws Exception {
         openConsole();
         importExample("sites.csv", 3);
+        browser.seesPlaces("site/12", "site/13", "site/14");
 
         reader.followUntil("## 4. Set up the alert");
         acceptDevice();
         saveAlert();
         browser.press("nav", "Now");
 
-        reader.followUntil("## Clean up");
+        reader.followUntil("## 6. Look up a past trip");
         browser.sees("#now-events", "enter", "exit", "Hermannplatz bakery");
+        browser.sees("#now-list", "speed 42");
+        browser.seesMarkers("van/7");
+        browser.seesPlaces("site/12");
+        // On a phone, 50 m are only three pixels of this view.
+        if (Browser.READER_WIDTH > 1000) {
+            browser.seesOnMap(RADIUS_COLOR);
+        }
+        browser.photograph("fleet-5");
+
+        reader.followUntil("## Clean up");
         browser.press("#now-list", "van/8");
         browser.press("#inspector", "Record van/#");
         browser.press(FORM, "Save");
         browser.sees("#inspector .chart[aria-label$='38, 42, 6, 0, 0, 35.']");
         browser.sees("#inspector .visits", "Treptow warehouse", "14 min");
+        browser.seesMarkers("van/8");
+        browser.seesPlaces("site/13");
+        browser.photograph("fleet");
         assertNoErrors();
     }
 
@@ -119,9 +140,15 @@ final class Tutorials implements AutoCloseable {
         browser.type("#now-search", " ", Keys.BACK_SPACE);
     }
 
-    private void playTheMorning() {
+    private void playTheMorning() throws IOException {
         browser.press("nav", "Now");
         browser.sees("#timeline .readout", "3 Mar 2024, 23:00:00", "4 Mar 23:00");
+        browser.slide(Keys.HOME + Keys.ARROW_RIGHT.toString().repeat(36));
+        browser.sees("#now-count", "at 08:00:00");
+        browser.seesMarkers(SELECTED_SENSORS);
+        browser.photograph("city");
+        browser.press("#timeline", "Back to now");
+        browser.sees("#timeline .caption", "The present");
         browser.type("#now-search", "Market Street");
         browser.press("#now-places", "Market Streetroad");
         browser.type("#now-search", " ", Keys.BACK_SPACE);

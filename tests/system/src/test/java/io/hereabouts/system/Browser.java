@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import javax.imageio.ImageIO;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
+import org.openqa.selenium.ElementClickInterceptedException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.Point;
@@ -43,6 +45,9 @@ public final class Browser implements AutoCloseable {
 
     /** The color of a vehicle on the map. */
     static final String VEHICLE = "#2444d6";
+
+    /** The width of the page in a browser {@link #ofReader}. */
+    public static final int READER_WIDTH = Integer.getInteger("browser.width", 1440);
 
     private static final int ZOOM = 14;
     private static final double PIXELS_PER_DEGREE = (256 << ZOOM) / 360.0;
@@ -76,6 +81,18 @@ public final class Browser implements AutoCloseable {
                         .build(),
                 options);
         setColorScheme("light");
+    }
+
+    /**
+     * Starts a browser with the screen of a reader of the documentation. The page is 1440 pixels wide, or as wide as the
+     * system property {@code browser.width} says, such as 390 for a phone.
+     */
+    public static Browser ofReader() {
+        Browser browser = new Browser();
+        browser.driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", READER_WIDTH, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+        return browser;
     }
 
     private static Optional<File> onPath(String... names) {
@@ -171,11 +188,19 @@ public final class Browser implements AutoCloseable {
      * {@code within} selects.
      */
     public void press(String within, String text) {
-        eventually(() -> find(within)
-                .findElement(By.xpath(
-                        ".//*[self::button or self::label or self::option or self::summary][starts-with(normalize-space(), '"
-                                + text + "')]"))
-                .click());
+        By path = By.xpath(
+                ".//*[self::button or self::label or self::option or self::summary][starts-with(normalize-space(), '"
+                        + text + "')]");
+        eventually(() -> {
+            WebElement element = find(within).findElement(path);
+            try {
+                element.click();
+            } catch (ElementClickInterceptedException e) {
+                // On a phone, a form scrolls behind the map.
+                driver.executeScript("arguments[0].scrollIntoView({block: 'end'})", element);
+                throw e;
+            }
+        });
     }
 
     /** Answers a question of {@code confirm()} with OK. */
@@ -283,6 +308,54 @@ public final class Browser implements AutoCloseable {
         });
     }
 
+    /** Waits until the map has markers for these entities, inside the view and not behind a card or a control. */
+    public void seesMarkers(String... ids) {
+        seesInView("(await load('map/things.js')).thingsInView().get(id)?.to", ids);
+    }
+
+    /** Waits until the centers of these entities of the world model are in view, as {@link #seesMarkers} defines it. */
+    public void seesPlaces(String... ids) {
+        seesInView(
+                "ol.extent.getCenter(geoJson.readGeometry((await (await load('common/api.js')).getEntity(id)).geometry)"
+                        + ".getExtent())",
+                ids);
+    }
+
+    /** @param coordinateOfId a JavaScript expression for the map coordinates of the entity {@code id} */
+    private void seesInView(String coordinateOfId, String... ids) {
+        String idsOutOfView =
+                """
+                const load = (module) => import(new URL(module, document.querySelector('[type=module]').src));
+                return load('map/map.js').then(async ({ map, geoJson }) => {
+                    const [element, missing] = [map.getViewport(), []];
+                    element.scrollIntoView({ block: 'nearest' });
+                    for (const id of arguments[0]) {
+                        const coordinate = %s;
+                        const [x, y] = (coordinate && map.getPixelFromCoordinate(coordinate)) ?? [-1, -1];
+                        const { left, top } = element.getBoundingClientRect();
+                        const topmost = document.elementFromPoint(left + x, top + y);
+                        if (!element.contains(topmost) || topmost.closest('.ol-control')) missing.push(id);
+                    }
+                    return missing.join(' ');
+                });
+                """
+                        .formatted(coordinateOfId);
+        eventually(() -> assertThat(String.valueOf(driver.executeScript(idsOutOfView, List.of(ids))))
+                .as("the entities that are not in view")
+                .isEmpty());
+    }
+
+    /** Saves the page as {@code target/screenshots/WIDTH/NAME.png}, once the map has drawn its tiles. */
+    public void photograph(String name) throws IOException {
+        evaluate(
+                """
+                import(new URL('map/map.js', document.querySelector('[type=module]').src))
+                    .then(({ map }) => new Promise((done) => (map.once('rendercomplete', () => done()), map.render())))
+                """);
+        Path directory = Files.createDirectories(Path.of("target/screenshots/" + READER_WIDTH));
+        Files.write(directory.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+    }
+
     /** Waits until the map paints a label that begins with the text. */
     void seesLabel(String text) {
         String labelsOfNextFrame =
@@ -304,7 +377,7 @@ public final class Browser implements AutoCloseable {
         return find(selector).getText();
     }
 
-    WebElement find(String selector) {
+    public WebElement find(String selector) {
         return driver.findElement(By.cssSelector(selector));
     }
 
