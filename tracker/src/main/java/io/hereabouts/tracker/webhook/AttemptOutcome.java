@@ -80,6 +80,11 @@ record AttemptOutcome(Kind kind, @Nullable Integer status, String detail, Option
                 : this;
     }
 
+    /** Adds the address of a proxy, because a failure or a status can come from the proxy or from the receiver. */
+    AttemptOutcome through(String proxy) {
+        return new AttemptOutcome(kind, status, detail + " (through the proxy " + proxy + ")", retryAfter);
+    }
+
     static AttemptOutcome failed(String detail) {
         return new AttemptOutcome(Kind.FAILED, null, detail, Optional.empty());
     }

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.HttpResponseException;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
@@ -41,6 +43,9 @@ import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.http.HttpScheme;
+import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.component.LifeCycle;
@@ -60,6 +65,8 @@ final class Requests implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 64 << 10;
 
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(/* selectors= */ 1));
+    private final Proxies proxies = new Proxies(client.getProxyConfiguration());
+    private final SocketAddressResolver dns;
     private final Secrets secrets;
     private final EntityNames names;
     private final Duration timeout;
@@ -75,8 +82,8 @@ final class Requests implements AutoCloseable {
         this.timeout = timeout;
         client.setExecutor(threads);
         client.setScheduler(new ScheduledExecutorScheduler("hereabouts-webhook-timeouts", /* daemon= */ true));
-        client.setSocketAddressResolver(withoutRefusedAddresses(
-                new SocketAddressResolver.Async(threads, client.getScheduler(), timeout.toMillis())));
+        this.dns = new SocketAddressResolver.Async(threads, client.getScheduler(), timeout.toMillis());
+        client.setSocketAddressResolver(withoutRefusedAddresses(dns));
         client.setFollowRedirects(false);
         client.setHttpCookieStore(new HttpCookieStore.Empty());
         client.setUserAgentField(new HttpField(HttpHeader.USER_AGENT, "Hereabouts"));
@@ -118,14 +125,52 @@ final class Requests implements AutoCloseable {
             return CompletableFuture.completedFuture(AttemptOutcome.refused("the template fails: " + e.getMessage()));
         }
         try {
-            AnswerListener answer = new AnswerListener();
-            request(rule, event.id(), body).send(answer);
-            return answer.outcome;
+            WebhookTarget target = secrets.target(rule);
+            Proxies.Tag tag = proxies.tagFor(rule.name(), target.url());
+            Request request = request(rule, target, event.id(), body).tag(tag);
+            return tag.proxy()
+                    .map(proxy -> sendThroughProxy(request).thenApply(outcome -> outcome.through(proxy.asString())))
+                    .orElseGet(() -> send(request, timeout));
         } catch (Secrets.UnusableException e) {
             return CompletableFuture.completedFuture(AttemptOutcome.failed(String.valueOf(e.getMessage())));
         } catch (WebhookSigningException | RuntimeException e) {
             return CompletableFuture.completedFuture(AttemptOutcome.failed(describe(e)));
         }
+    }
+
+    private CompletableFuture<AttemptOutcome> send(Request request, Duration within) {
+        AnswerListener answer = new AnswerListener();
+        request.timeout(Math.max(1, within.toMillis()), TimeUnit.MILLISECONDS).send(answer);
+        return answer.outcome;
+    }
+
+    /**
+     * Checks the addresses of the receiver, because the client itself resolves only the name of the proxy.
+     *
+     * <p>The proxy could get another answer from the DNS, so plain HTTP names the checked address. HTTPS keeps the
+     * name, even if only the proxy can resolve it. Such a request is sent only after the server has shown a certificate
+     * for that name, which a metadata service cannot do.
+     */
+    private CompletableFuture<AttemptOutcome> sendThroughProxy(Request request) {
+        long start = System.nanoTime();
+        boolean isTls = HttpScheme.HTTPS.is(request.getScheme());
+        Promise.Completable<List<InetSocketAddress>> addresses = new Promise.Completable<>();
+        dns.resolve(request.getHost(), 0, Map.of(), addresses);
+        return addresses
+                .exceptionallyCompose(e -> isTls && e instanceof UnknownHostException
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(e))
+                .thenCompose(found -> {
+                    if (found.stream().anyMatch(address -> RefusedAddresses.contains(address.getAddress()))) {
+                        return CompletableFuture.failedFuture(new ConnectException(RefusedAddresses.REASON));
+                    }
+                    if (!isTls) {
+                        request.host(
+                                HostPort.normalizeHost(found.get(0).getAddress().getHostAddress()));
+                    }
+                    return send(request, timeout.minusNanos(System.nanoTime() - start));
+                })
+                .exceptionally(e -> AttemptOutcome.failed(describe(Objects.requireNonNullElse(e.getCause(), e))));
     }
 
     private String bodyOf(WebhookRule rule, WebhookEvent event) throws JsonProcessingException {
@@ -147,9 +192,9 @@ final class Requests implements AutoCloseable {
                 .toList());
     }
 
-    private Request request(WebhookRule rule, String id, String body)
+    private Request request(WebhookRule rule, WebhookTarget target, String id, String body)
             throws Secrets.UnusableException, WebhookSigningException {
-        WebhookUrl url = secrets.url(rule);
+        WebhookUrl url = target.url();
         long now = Instant.now().getEpochSecond();
         StringJoiner signatures = new StringJoiner(" ");
         for (Webhook signer : secrets.signers(rule)) {
@@ -158,15 +203,12 @@ final class Requests implements AutoCloseable {
         String contentType = rule.body().map(BodyTemplate::contentType).orElse(BodyTemplate.JSON_TYPE);
         return client.POST(url.uri())
                 .host(url.host())
-                // The tag gives each webhook connections of its own, even if another webhook has the same host.
-                .tag(rule.name())
-                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .headers(headers -> {
+                    target.headers().forEach(headers::put);
                     headers.put(HttpServer.WEBHOOK_ID_HEADER, id).put("webhook-timestamp", now);
                     if (signatures.length() > 0) {
                         headers.put("webhook-signature", signatures.toString());
                     }
-                    url.authorization().ifPresent(value -> headers.put(HttpHeader.AUTHORIZATION, value));
                 })
                 .body(new StringRequestContent(contentType, body, StandardCharsets.UTF_8));
     }
@@ -181,6 +223,10 @@ final class Requests implements AutoCloseable {
         }
         if (failure instanceof ConnectException || failure instanceof NoRouteToHostException) {
             return "cannot connect: " + failure.getMessage();
+        }
+        if (failure instanceof HttpResponseException refusal
+                && HttpMethod.CONNECT.is(refusal.getResponse().getRequest().getMethod())) {
+            return "CONNECT was answered with HTTP " + refusal.getResponse().getStatus();
         }
         if (failure instanceof SSLException) {
             return "TLS has failed: " + Causes.rootOf(failure).getMessage();

@@ -3,7 +3,6 @@ package io.hereabouts.tracker.webhook;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import io.hereabouts.rules.webhook.WebhookRule;
-import io.hereabouts.rules.webhook.WebhookUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -12,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -39,7 +39,7 @@ final class Secrets {
     /** Returns the reason why the files of a webhook cannot be used now, or empty if they can. */
     Optional<String> problem(WebhookRule rule) {
         try {
-            url(rule);
+            target(rule);
             signers(rule);
             return Optional.empty();
         } catch (UnusableException e) {
@@ -47,13 +47,13 @@ final class Secrets {
         }
     }
 
-    WebhookUrl url(WebhookRule rule) throws UnusableException {
+    WebhookTarget target(WebhookRule rule) throws UnusableException {
         if (rule.url().isPresent()) {
-            return rule.url().get();
+            return new WebhookTarget(rule.url().get(), Map.of());
         }
         String file = rule.urlFile().orElseThrow();
         try {
-            return WebhookUrl.parse(read("url-file", file));
+            return WebhookTarget.parse(read("url-file", file));
         } catch (IllegalArgumentException e) {
             throw new UnusableException("url-file", file, "is invalid: " + e.getMessage());
         }

@@ -190,6 +190,65 @@ class RequestsTest {
                 .isEqualTo("Basic " + base64("ann:p@ss".getBytes(UTF_8)));
     }
 
+    @Test
+    void shouldSendTheHeadersThatTheFileOfTheUrlHasNow() throws Exception {
+        Path file = Files.writeString(directory.resolve("api"), receiver.url("/") + "\nAuthorization: Bearer old");
+        post("url-file: api");
+        Files.writeString(
+                file,
+                receiver.url("/\r\n")
+                        + "authorization:Bearer new \r\n\r\nContent-Type: text/x-event\nUser-Agent: a:b\n");
+        post("url-file: api");
+
+        assertThat(receiver.posts())
+                .extracting(post -> post.header("Authorization"))
+                .containsExactly("Bearer old", "Bearer new");
+        assertThat(receiver.posts().get(1).headers().get("Content-Type")).containsExactly("text/x-event");
+        assertThat(receiver.posts().get(1).headers().get("User-Agent")).containsExactly("a:b");
+    }
+
+    @Test
+    void shouldGiveAProxyTheCheckedAddressOfAPlainUrlUnlessItsHostIsExempt() throws Exception {
+        String url = receiver.url("/a%20b?sig=x%2By");
+        Files.writeString(directory.resolve("api"), url.replace("127.0.0.1", "localhost") + "\nX-Key: SECRET");
+        try (ForwardProxy proxy = new ForwardProxy("http")) {
+            assertThat(post("url-file: api").kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
+            System.setProperty("http.nonProxyHosts", "local*");
+            assertThat(post("url-file: api").kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
+
+            assertThat(proxy.requests).singleElement().asString().startsWith("POST " + url);
+            assertThat(receiver.posts())
+                    .extracting(post -> post.uri() + " " + post.header("X-Key"))
+                    .containsExactly("/a%20b?sig=x%2By SECRET", "/a%20b?sig=x%2By SECRET");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "https"})
+    void shouldAskNoProxyForALinkLocalAddress(String scheme) throws Exception {
+        try (ForwardProxy proxy = new ForwardProxy(scheme)) {
+            assertThat(postTo(scheme + "://2852039166/latest").detail())
+                    .startsWith("cannot connect: " + RefusedAddresses.REASON + " (through the proxy 127.0.0.1:");
+            assertThat(proxy.requests).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldLeaveAnUnknownNameToTheProxyOnlyWithTls() throws Exception {
+        try (ForwardProxy proxy = new ForwardProxy("http", "https")) {
+            assertThat(postTo("http://no_such.invalid/SECRET").detail()).startsWith("the host name cannot be resolved");
+            AttemptOutcome outcome = postTo("https://no_such.invalid/SECRET");
+
+            assertThat(outcome.kind()).isEqualTo(AttemptOutcome.Kind.FAILED);
+            assertThat(outcome.detail()).matches("CONNECT was answered with HTTP 5.. \\(through the proxy [\\d.:]+\\)");
+            assertThat(proxy.requests)
+                    .singleElement()
+                    .asString()
+                    .startsWith("CONNECT")
+                    .contains("no_such.invalid:443");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "200, DELIVERED",
@@ -305,7 +364,7 @@ class RequestsTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 exchange.getRequestBody().readAllBytes();
-                exchange.sendResponseHeaders(204, -1);
+                exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("X-Key") ? 202 : 204, -1);
             }
         });
         server.start();
@@ -316,6 +375,20 @@ class RequestsTest {
             // The certificate does not name this address of the same server.
             assertThat(postTo(trusting, url.replace("localhost", "127.0.0.1")).detail())
                     .startsWith("TLS has failed: No subject alternative");
+
+            Files.writeString(directory.resolve("api"), url + "SECRET\nX-Key: SECRET");
+            try (ForwardProxy proxy = new ForwardProxy("https")) {
+                assertThat(trusting.post(Hooks.rule("hook", "events: '#', url-file: api"), EVENT)
+                                .get()
+                                .status())
+                        .isEqualTo(202);
+                assertThat(postTo(trusting, url.replace("localhost", "127.0.0.1"))
+                                .detail())
+                        .startsWith("TLS has failed: No subject alternative");
+                assertThat(proxy.requests)
+                        .hasSize(2)
+                        .allMatch(each -> each.startsWith("CONNECT") && !each.contains("SECRET"));
+            }
         } finally {
             server.stop(0);
         }
@@ -327,7 +400,7 @@ class RequestsTest {
         System.setProperty("javax.net.ssl.trustStore", files.keystore().toString());
         System.setProperty("javax.net.ssl.trustStorePassword", Files.readString(files.passwordFile()));
         try {
-            return new Requests(new Secrets(Optional.empty()), NO_NAMES, threads, Duration.ofMinutes(2));
+            return new Requests(new Secrets(Optional.of(directory)), NO_NAMES, threads, Duration.ofMinutes(2));
         } finally {
             System.setProperties(before);
         }

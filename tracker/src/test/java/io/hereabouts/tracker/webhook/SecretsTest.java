@@ -1,6 +1,7 @@
 package io.hereabouts.tracker.webhook;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SecretsTest {
 
@@ -54,6 +57,34 @@ class SecretsTest {
         }
         assertThat(new Secrets(Optional.empty()).problem(Hooks.rule("hook", "events: '#', url-file: " + outside)))
                 .hasValueSatisfying(why -> assertThat(why).endsWith("set webhooks.secrets-directory for the trackers"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Bearer SECRET, expected a header",
+        "X-Key:, expected a header",
+        "X-Key: SECRETä, expected a header",
+        "X Key: SECRET, expected a header",
+        "Webhook-Id: SECRET, only the tracker",
+        "Host: SECRET, only the tracker",
+        "authorization: SECRET, this header is already set"
+    })
+    void shouldSayWhatIsWrongWithAHeaderWithoutQuotingIt(String header, String why) throws Exception {
+        Files.writeString(directory.resolve("api"), "https://ann:SECRET@example.org/\n" + header);
+
+        assertThat(problem("url-file: api").orElseThrow())
+                .startsWith("url-file api is invalid: line 2: " + why)
+                .doesNotContain("SECRET");
+    }
+
+    @Test
+    void shouldUseHeadersWithNoUrlButTheirOwn() throws Exception {
+        Files.writeString(directory.resolve("api"), "https://example.org/\nAuthorization: Bearer SECRET");
+
+        assertThat(problem("url-file: api")).isEmpty();
+        assertThat(problemOfSecret("api")).contains("secret-file api is invalid: expected whsec_ and a key in Base64");
+        assertThatThrownBy(() -> problem("url: 'https://example.com/', url-file: api"))
+                .hasMessageContaining("expected either 'url' or 'url-file'");
     }
 
     @Test

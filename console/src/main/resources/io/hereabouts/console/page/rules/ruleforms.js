@@ -205,7 +205,7 @@ const RECEIVER = [
     {
         name: 'url-file',
         label: 'Or a file that contains the URL',
-        hint: 'The URL of a chat channel is a secret, so it is kept in a file on the server, and not in the rules.',
+        hint: 'A file on the server keeps a secret URL out of the rules. Its further lines are sent as headers.',
     },
     {
         name: 'message',

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param events selects the events by their whole topic name, which begins with {@link TrackerTopics#EVENTS}
  * @param url a URL without credentials
- * @param urlFile the file that contains the URL, if that URL is a secret
+ * @param urlFile the file that contains the URL, if that URL is a secret, and any headers for that URL
  * @param secretFile the file that contains the secrets with which requests are signed
  * @param body the template of the requests' bodies; without it, the body is the event
  * @param wording supplies the variables for people that {@code body} can use
