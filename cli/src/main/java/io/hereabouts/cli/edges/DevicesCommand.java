@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "devices",
-        description = "Tests the rules for devices without user properties.",
+        description = "Tests the publish rules for devices without user properties.",
         subcommands = DevicesCommand.Try.class,
         footer = "hereabouts devices try -f rules.yaml gps/7 '{\"lon\": 13.4, \"lat\": 52.5}'")
 public final class DevicesCommand {

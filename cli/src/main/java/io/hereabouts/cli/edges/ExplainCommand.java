@@ -81,7 +81,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(
             names = {"-m", "--message"},
             paramLabel = "TEXT",
-            description = "payload of the message, for content filters and device rules")
+            description = "payload of the message, for content filters and publish rules")
     private String payload = "";
 
     @Option(

@@ -118,7 +118,7 @@ public final class Explainer {
         Verdict verdict = Verdict.of(general, paths);
         if (rule.map(RuleReport::derived).isPresent()) {
             verdict = verdict.withNote("this answer is about the unchanged message; to ask about a publication that its"
-                    + " device rule derives, give that publication's topic name, entity, location and payload");
+                    + " publish rule derives, give that publication's topic name, entity, location and payload");
         }
         return new Answer(verdict, paths, edge.map(Diagnosis::client).orElse(null), rule.orElse(null));
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The location and the geofence of a message. Immutable.
  *
  * @param location where the message was published; null if unknown
- * @param byRule whether the location comes from a device rule
+ * @param byRule whether the location comes from a publish rule
  * @param geofence the area in which subscribers must be, as valid text for the record; null for none
  */
 record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {

@@ -55,7 +55,7 @@ final class PublicationReader {
      * A message that has passed authorization.
      *
      * @param key the message's key in the Kafka topic {@code publications}
-     * @param ofRule what the message's device rule has read
+     * @param ofRule what the message's publish rule has read
      * @param isReplayed whether the message is marked as replayed history
      * @param scope the retained messages that the message replaces or clears
      */
@@ -69,13 +69,13 @@ final class PublicationReader {
 
         /**
          * Returns whether the message describes the publishing client as it is now, and not an entity or history. A
-         * message whose device rule extracts an entity id never does, even if that id is missing from the message.
+         * message whose publish rule extracts an entity id never does, even if that id is missing from the message.
          */
         boolean isAboutPublisher() {
             return !isReplayed && !Keys.isEntity(key) && !ofRule.isAboutEntity();
         }
 
-        /** Returns whether the message is live, and no user property has replaced the entity of its device rule. */
+        /** Returns whether the message is live, and no user property has replaced the entity of its publish rule. */
         boolean isAboutEntityOfRule() {
             EntityId entity = ofRule.entity();
             return !isReplayed && entity != null && key.equals(entity.value());
@@ -123,7 +123,7 @@ final class PublicationReader {
     }
 
     /**
-     * Validates the topic name, determines the entity from the user property or a device rule, and checks the ACL.
+     * Validates the topic name, determines the entity from the user property or a publish rule, and checks the ACL.
      *
      * @param rule the result of {@link #matchRule}
      * @throws RefusedException if the message is invalid, or if the client may not publish it
@@ -316,7 +316,7 @@ final class PublicationReader {
     }
 
     /**
-     * Returns the device rule that matches the message, or null. A rule may parse the payload, so no rule is tried
+     * Returns the publish rule that matches the message, or null. A rule may parse the payload, so no rule is tried
      * unless the client has a grant to publish to the topic name.
      */
     PublishRule.@Nullable Match matchRule(Client client, ApplicationMessage message) {
@@ -330,7 +330,7 @@ final class PublicationReader {
 
     /**
      * Parses the message's location and geofence from its user properties. Without the user property {@code location},
-     * the message's device rule may supply the location.
+     * the message's publish rule may supply the location.
      *
      * @param area see {@link Placement#read}
      */
@@ -357,8 +357,8 @@ final class PublicationReader {
     /** Creates the Kafka record of a PUBLISH. Its publication id cannot be predicted from earlier ids. */
     Publication record(Authorized authorized, Placement placement) {
         Publication publication = recordAsReceived(authorized, placement);
-        // The location of a device rule carries the rule's time. Without that location, or if the fix has another time,
-        // a user property must carry it.
+        // The location of a publish rule carries the rule's time. Without that location, or if the fix has another
+        // time, a user property must carry it.
         ReportedLocation at = placement.location();
         boolean isInLocation = placement.byRule()
                 && at != null

@@ -323,7 +323,7 @@ final class PublishHandler implements PublishIntake {
      * {@code edge.locate-entities} applies, or else the client's location, or else null. A replayed message never gets
      * the client's location.
      *
-     * <p>If a device rule has rejected the message's position, the result is null. Otherwise a vehicle would seem to
+     * <p>If a publish rule has rejected the message's position, the result is null. Otherwise a vehicle would seem to
      * jump to the fallback location whenever it loses its GPS fix.
      *
      * @param isEntity whether the client is the entity. Only its location then counts, because the point in the

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locations of entities, for the clients that a device rule identifies with their entity. An entity is at its last
+ * The locations of entities, for the clients that a publish rule identifies with their entity. An entity is at its last
  * live fix, however old, or else at its point in the world model.
  *
  * <p>The edge follows the Kafka topics {@code state} and {@code entities}, but only once a client needs them. A lookup

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The retained messages of its topic name that a message with RETAIN stands for, besides the one with its own entity.
  *
  * <p>A client that does not name an entity expects one retained message for each topic name, as in any MQTT broker. A
- * change of the device rules gives its messages another entity, and so another key, without its knowledge.
+ * change of the publish rules gives its messages another entity, and so another key, without its knowledge.
  */
 public enum RetainedScope {
     /** No other message. The publisher has named the entity in a user property. */
@@ -31,7 +31,7 @@ public enum RetainedScope {
      *
      * @param isNamed whether the publisher has named the entity
      * @param hasEntity whether the message has an entity, from any source
-     * @param rule the device rule that gives such messages their entity; null if there is none, or if the message is
+     * @param rule the publish rule that gives such messages their entity; null if there is none, or if the message is
      *     derived
      */
     public static RetainedScope of(

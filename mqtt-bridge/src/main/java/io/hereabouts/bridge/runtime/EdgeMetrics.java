@@ -251,7 +251,7 @@ public final class EdgeMetrics {
         count("hereabouts.edge.devices.reloads", "outcome", outcome);
     }
 
-    /** Counts a value that a device rule has not found in a message. */
+    /** Counts a value that a publish rule has not found in a message. */
     public void deviceValueMissing(String value) {
         count("hereabouts.edge.devices.missing", "value", value);
     }

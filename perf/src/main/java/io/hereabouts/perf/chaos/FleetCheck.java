@@ -39,7 +39,7 @@ import org.locationtech.jts.geom.Geometry;
 /**
  * The part of the chaos test that checks geofence events.
  *
- * <p>One client, the gateway, publishes the fixes of 100 vehicles through a device rule. Another client, the office,
+ * <p>One client, the gateway, publishes the fixes of 100 vehicles through a publish rule. Another client, the office,
  * subscribes to their events at a named geofence and at a moving stage. Both clients move between the edges like all
  * others. They use QoS 2, so each event must arrive exactly once and in order.
  *
@@ -90,7 +90,7 @@ final class FleetCheck implements AutoCloseable {
         streets.expandBy(streets.getWidth() / 2, streets.getHeight() / 2);
     }
 
-    /** Returns the document of rules: the vehicles' device rule and the named geofence. */
+    /** Returns the document of rules: the vehicles' publish rule and the named geofence. */
     static String devices(SeededCity city) {
         return """
                 publish:

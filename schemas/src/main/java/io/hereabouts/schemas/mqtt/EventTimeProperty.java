@@ -27,7 +27,7 @@ public final class EventTimeProperty {
     private EventTimeProperty() {}
 
     /**
-     * Returns the value of {@code event-time} that the edge adds at delivery: the time from a device rule, a replay or
+     * Returns the value of {@code event-time} that the edge adds at delivery: the time from a publish rule, a replay or
      * a source. Returns null if there is no such time, or if the publisher has sent the property itself.
      */
     public static @Nullable String added(Publication publication, UserPropertyNames names) {
@@ -73,7 +73,7 @@ public final class EventTimeProperty {
 
     /**
      * Returns the event time that subscribers see, in milliseconds since 1970. That is the time that the publisher has
-     * sent, or else the time from a device rule or a replay, or else the time of arrival at an edge. If a message only
+     * sent, or else the time from a publish rule or a replay, or else the time of arrival at an edge. If a message only
      * inherits the client's stored location, the time of that location is not used.
      */
     public static long timeOf(Publication publication, UserPropertyNames names) {

@@ -52,9 +52,9 @@ function checks({ subscription, steps }) {
 function deviceRule({ rule, entity, location, missing, derived }) {
     if (derived) {
         const topics = derived.publications.map(({ topic }) => topic).join(', ');
-        return pairs(Object.entries({ 'Device rule': rule, 'Also publishes on': topics || 'nothing' }));
+        return pairs(Object.entries({ 'Publish rule': rule, 'Also publishes on': topics || 'nothing' }));
     }
-    const values = { 'Device rule': rule, Entity: entity ?? missing.entity, Location: location ?? missing.location };
+    const values = { 'Publish rule': rule, Entity: entity ?? missing.entity, Location: location ?? missing.location };
     return pairs(Object.entries(values));
 }
 

@@ -32,7 +32,7 @@ const NAME = {
  * @property {Keys} [keys] what a new rule begins with
  * @property {string} [name] the text from which a new rule gets its name
  * @property {string} [title]
- * @property {SampleMessage} [sample] a message on which to try a device rule
+ * @property {SampleMessage} [sample] a message on which to try a publish rule
  */
 
 /**

@@ -479,7 +479,7 @@ export const FORMS = {
     },
     device: {
         key: 'publish',
-        title: 'Device rule',
+        title: 'Publish rule',
         guide: 'docs/guides/devices.md',
         example: "Read the id and the position from a device's own messages.",
         fields: [

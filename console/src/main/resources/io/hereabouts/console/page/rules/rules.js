@@ -33,7 +33,7 @@ const HEADINGS = new Map(
         silence: 'Silent devices',
         webhooks: 'Webhooks',
         history: 'History',
-        publish: 'Device rules',
+        publish: 'Publish rules',
         subscriptions: 'Named subscriptions',
     }),
 );

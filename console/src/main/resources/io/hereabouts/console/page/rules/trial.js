@@ -57,7 +57,7 @@ export const reading = ({ matches, entity, position, accuracy, time, problems, d
 ];
 
 /**
- * Creates the part of a device rule's form that tries the rule on a message. Call `update` when the rule has changed.
+ * Creates the part of a publish rule's form that tries the rule on a message. Call `update` when the rule has changed.
  *
  * @param {() => Keys} rule
  * @param {SampleMessage} [sample] a message of the device; without it, the user can type one

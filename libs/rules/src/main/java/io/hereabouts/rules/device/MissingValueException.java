@@ -3,7 +3,7 @@ package io.hereabouts.rules.device;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a message lacks a value that a device rule needs. That is common, so the exception has no stack trace.
+ * Thrown when a message lacks a value that a publish rule needs. That is common, so the exception has no stack trace.
  */
 final class MissingValueException extends Exception {
 
