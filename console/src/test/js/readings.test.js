@@ -4,12 +4,12 @@ import { rate, sum } from '#page/operations/counters.js';
 import { eventsOf, exitedIn } from '#page/common/events.js';
 import { clock } from '#page/common/time.js';
 import { bboxParameter, fieldSummary, idsOutsideWorld, warningOf } from '#page/common/overview.js';
-import { fieldsOf, numbersOfEntity, readingsOf, record, stateValues } from '#page/common/readings.js';
+import { fieldsOf, valuesOfEntity, readingsOf, record, stateValues } from '#page/common/readings.js';
 
 const at = (minute) => new Date(minute * 60_000).toISOString();
 const json = (payload, minute = 0, topic = 'fleet') => ({ topic, time: at(minute), encoding: 'json', payload });
-const numberOf = (id, field) => numbersOfEntity(id).get(field);
-const numbers = (id) => Object.fromEntries(numbersOfEntity(id));
+const numberOf = (id, field) => valuesOfEntity(id).get(field);
+const numbers = (id) => Object.fromEntries(valuesOfEntity(id));
 
 describe('readings.js', () => {
     it('should flatten a payload, but keep an array of plain values on one line', () => {
@@ -38,11 +38,11 @@ describe('readings.js', () => {
         assert.equal(numberOf('replayed', 'speed'), 3);
     });
 
-    it('should return the newest value of a field on any topic name, if that is a number or a boolean', () => {
+    it('should return the newest value of a field on any topic name, with 0 and 1 for a boolean', () => {
         record('two', [json({ speed: 1, open: true, gear: 'P' }, 2, 'a'), json({ speed: 2, gear: 3 }, 1, 'b')]);
         assert.deepEqual(
             ['speed', 'open', 'gear'].map((field) => numberOf('two', field)),
-            [1, 1, undefined],
+            [1, 1, 'P'],
         );
     });
 
@@ -50,7 +50,7 @@ describe('readings.js', () => {
         record('garage', [json({ free: 400, fault: 1, text: '400' }, 2), json({ battery: 80, fault: null }, 4)]);
         record('garage', [json({}, 5), json({ free: 7, fault: 2, doors: 3 }, 1)]);
         record('garage', [{ ...json(null, 6), encoding: 'omitted' }]);
-        assert.deepEqual(numbers('garage'), { free: 400, battery: 80, doors: 3 });
+        assert.deepEqual(numbers('garage'), { free: 400, text: '400', battery: 80, doors: 3 });
         const { time, fields } = readingsOf('garage').get('fleet');
         assert.deepEqual([time, fields.get('free').time], [300_000, 120_000]);
     });
@@ -81,7 +81,7 @@ describe('readings.js', () => {
     it('should limit the fields, topic names and entities that it keeps', () => {
         const fields = (prefix) => Object.fromEntries(Array.from({ length: 900 }, (_, index) => [prefix + index, 1]));
         for (const prefix of 'abcdefg') record('wide', [json(fields(prefix))]);
-        assert.ok(numbersOfEntity('wide').size <= 4000 && numberOf('wide', 'g0'));
+        assert.ok(valuesOfEntity('wide').size <= 4000 && numberOf('wide', 'g0'));
         record(
             'busy',
             Array.from({ length: 110 }, (_, topic) => json(1, 0, `topic/${topic}`)),
@@ -102,7 +102,13 @@ describe('overview.js', () => {
     it('should summarize a payload without its own id, and with its times as times at the end', () => {
         const payload = json({ vehicleId: 7, routeId: 12, time: at(0), speed: 0.1 + 0.2, last_reported: 1691740800 });
         const times = `time ${clock(at(0))} · last_reported ${clock('2023-08-11T08:00:00Z')}`;
-        assert.equal(fieldSummary('bus/7', fieldsOf(payload)), `routeId 12 · speed 0.3 · ${times}`);
+        assert.equal(fieldSummary('bus/7', fieldsOf(payload)), `speed 0.3 · routeId 12 · ${times}`);
+    });
+
+    it('should begin a summary with the wanted fields, and end it with the coordinates', () => {
+        const fields = fieldsOf(json({ lat: 52.5, lon: 13.4, trip_id: 't9', speed: 3, temp: 15 }));
+        assert.equal(fieldSummary('van/1', fields), 'speed 3 · temp 15 · trip_id t9 · lat 52.5 · lon 13.4');
+        assert.match(fieldSummary('van/1', fields, ['temp']), /^temp 15 · speed 3/);
     });
 
     it('should warn of a lag only if it is large for the number of entities', () => {

@@ -1,21 +1,25 @@
 package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.ValuesInput;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the field that colors the map from entities, and collects the other fields that could color it. Such a field is
- * a number or a boolean, and has a path such as {@code engine.rpm}. A plain value has the path {@code value}. Not
- * thread-safe.
+ * a number, a boolean or a short text, and has a path such as {@code engine.rpm}. A plain value has the path
+ * {@code value}. Not thread-safe.
  */
 final class MapFields {
 
@@ -26,6 +30,12 @@ final class MapFields {
 
     private static final int MAX_PATH_LENGTH = 200;
 
+    /** A longer text is a sentence, and not a state such as {@code loaded}. */
+    private static final int MAX_TEXT_LENGTH = 40;
+
+    /** The page has colors for eight texts, so a ninth tells it that a field has too many. */
+    private static final int MAX_SAMPLES = 9;
+
     /**
      * States up to this size are always read. In each request, the bytes beyond this size count against
      * {@link #MAX_EXCESS_BYTES}, so that large states neither take much time nor displace the small states.
@@ -35,7 +45,7 @@ final class MapFields {
     private static final int MAX_EXCESS_BYTES = 8 << 20;
 
     private final String field;
-    private final Set<String> names = new TreeSet<>();
+    private final Map<String, Set<JsonNode>> samples = new TreeMap<>();
     private @Nullable String aggregated;
     private int excessBytes;
 
@@ -45,21 +55,19 @@ final class MapFields {
 
     /** Returns an entity's newest value of the field, with 0 and 1 for a boolean; null if there is none to show. */
     @Nullable
-    Double read(StateRow entity) {
+    JsonNode read(StateRow entity) {
         int excess = Math.max(0, entity.payloads().bytes() - SMALL_BYTES);
         if (excess > MAX_EXCESS_BYTES - excessBytes) {
             return null;
         }
         excessBytes += excess;
         List<StatePayload> payloads = entity.payloads().read().orElse(List.of());
-        Map<String, Double> numbers = new LinkedHashMap<>();
+        Map<String, JsonNode> values = new LinkedHashMap<>();
         for (StatePayload merged : ValuesInput.mergedPayloads(payloads)) {
-            JsonNode payload = PayloadJson.parse(merged);
-            flatten(new StringBuilder(payload.isContainerNode() ? "" : "value"), payload, numbers);
+            JsonNode payload = parse(merged);
+            flatten(new StringBuilder(payload.isContainerNode() ? "" : "value"), payload, values);
         }
-        numbers.keySet().stream()
-                .limit(Math.min(MAX_NAMES_PER_ENTITY, MAX_NAMES - names.size()))
-                .forEach(names::add);
+        values.entrySet().stream().limit(MAX_NAMES_PER_ENTITY).forEach(each -> sample(each.getKey(), each.getValue()));
         for (StatePayload each : payloads) {
             if (aggregated == null && each.getTopic().startsWith(TrackerTopics.AGGREGATES)) {
                 JsonNode result = PayloadJson.parse(each);
@@ -68,12 +76,12 @@ final class MapFields {
                         : null;
             }
         }
-        return numbers.get(field);
+        return values.get(field);
     }
 
-    /** Returns the sorted paths in the entities that were read. */
-    Set<String> names() {
-        return names;
+    /** Returns the sorted paths in the entities that were read, each with one number or some distinct texts. */
+    Map<String, Set<JsonNode>> samples() {
+        return samples;
     }
 
     /** Returns the first field of the first aggregate that was read and has members that report, or null. */
@@ -82,17 +90,41 @@ final class MapFields {
         return aggregated;
     }
 
+    private void sample(String path, JsonNode value) {
+        if (samples.size() >= MAX_NAMES && !samples.containsKey(path)) {
+            return;
+        }
+        Set<JsonNode> known = samples.computeIfAbsent(path, unused -> new LinkedHashSet<>());
+        if (!known.isEmpty() && known.iterator().next().isNumber()) {
+            return;
+        }
+        if (value.isNumber()) {
+            known.clear();
+        }
+        if (known.size() < MAX_SAMPLES) {
+            known.add(value);
+        }
+    }
+
+    /** Parses a payload as JSON, or else as a plain text such as {@code Offline}. */
+    private static JsonNode parse(StatePayload payload) {
+        JsonNode json = PayloadJson.parse(payload);
+        ByteBuffer bytes = payload.getPayload();
+        String text = json.isMissingNode() && bytes != null ? PayloadJson.text(bytes) : null;
+        return text == null ? json : TextNode.valueOf(text);
+    }
+
     /** Makes strings only of the paths that are needed, because 16 KiB can have 8,000 paths of 200 characters. */
-    private void flatten(StringBuilder path, JsonNode value, Map<String, Double> numbers) {
+    private void flatten(StringBuilder path, JsonNode value, Map<String, JsonNode> values) {
         int length = path.length();
         if (length > MAX_PATH_LENGTH) {
             return;
         }
         BiConsumer<String, JsonNode> descend = (name, part) -> {
-            flatten(path.append(length == 0 ? "" : ".").append(name), part, numbers);
+            flatten(path.append(length == 0 ? "" : ".").append(name), part, values);
             path.setLength(length);
         };
-        boolean isNeeded = length > 0 && (numbers.size() < MAX_NAMES_PER_ENTITY || field.contentEquals(path));
+        boolean isNeeded = length > 0 && (values.size() < MAX_NAMES_PER_ENTITY || field.contentEquals(path));
         if (value.isObject()) {
             value.forEachEntry(descend);
         } else if (value.isArray() && value.valueStream().anyMatch(JsonNode::isContainerNode)) {
@@ -100,7 +132,13 @@ final class MapFields {
                 descend.accept(String.valueOf(index), value.get(index));
             }
         } else if (isNeeded && (value.isNumber() || value.isBoolean()) && Double.isFinite(value.asDouble())) {
-            numbers.put(path.toString(), value.asDouble());
+            values.put(path.toString(), DoubleNode.valueOf(value.asDouble()));
+        } else if (isNeeded && value.isTextual() && isShort(value.textValue())) {
+            values.put(path.toString(), value);
         }
+    }
+
+    private static boolean isShort(String text) {
+        return !text.isEmpty() && text.length() <= MAX_TEXT_LENGTH;
     }
 }

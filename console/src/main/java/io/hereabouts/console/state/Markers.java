@@ -1,6 +1,8 @@
 package io.hereabouts.console.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.math.Quantiles;
@@ -23,7 +25,7 @@ import org.locationtech.jts.geom.Coordinate;
  * <em>crowd</em>, which is summarized on a hexagonal grid, so the size of an answer does not depend on the number of
  * entities. Immutable.
  *
- * @param field the path of the number that colors the map, such as {@code engine.rpm}; empty if there is none
+ * @param field the path of the value that colors the map, such as {@code engine.rpm}; empty if there is none
  * @param maxCells the maximum number of grid cells in the viewport, at most {@link #MAX_CELLS}
  */
 record Markers(BoundingBox viewport, String field, int maxCells) {
@@ -72,8 +74,9 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
     }
 
     /**
-     * Adds {@code markers}, {@code crowd}, {@code fields} and {@code aggregatedField} to an overview. All entities of a
-     * {@link Kind} get their own markers, or none does, because an arbitrary part of them would misstate their density.
+     * Adds {@code markers}, {@code crowd}, {@code samples}, {@code fields} and {@code aggregatedField} to an overview.
+     * All entities of a {@link Kind} get their own markers, or none does, because an arbitrary part of them would
+     * misstate their density.
      *
      * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each
      *     request
@@ -92,12 +95,18 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
             }
             for (StateRow entity : kind) {
                 ObjectNode marker = feature.apply(entity);
-                marker.withObjectProperty("properties").put("value", fields.read(entity));
+                marker.withObjectProperty("properties").set("value", fields.read(entity));
                 markers.add(marker);
             }
         }
         answer.set("crowd", crowd.isEmpty() ? null : summarize(crowd, fields));
-        fields.names().forEach(answer.putArray("fields")::add);
+        ObjectNode samples = answer.putObject("samples");
+        ArrayNode numbers = answer.putArray("fields");
+        fields.samples().forEach((path, values) -> {
+            if (samples.putArray(path).addAll(values).path(0).isNumber()) {
+                numbers.add(path);
+            }
+        });
         answer.put("aggregatedField", fields.aggregated());
     }
 
@@ -120,7 +129,7 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
         ArrayNode rows = json.putArray("cells");
         for (List<StateRow> members : cells.values()) {
             // The sum of a district says nothing about the stations around it.
-            List<Double> values = sample(
+            List<JsonNode> values = sample(
                     members.stream().filter(each -> each.isShape() == areShapes).toList(), step, fields);
             rows.addArray()
                     .add(mean(members, Coordinate.X))
@@ -128,20 +137,38 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
                     .add(members.size())
                     .add(members.stream().filter(StateRow::isAlarmed).count())
                     .add(members.stream().filter(StateRow::isSilent).count())
-                    .add(values.isEmpty() ? null : Quantiles.median().compute(values));
+                    .add(typical(values));
         }
         return json;
     }
 
-    private static List<Double> sample(List<StateRow> members, long step, MapFields fields) {
-        List<Double> values = new ArrayList<>();
+    private static List<JsonNode> sample(List<StateRow> members, long step, MapFields fields) {
+        List<JsonNode> values = new ArrayList<>();
         for (long index = 0; index < members.size(); index += step) {
-            Double value = fields.read(members.get((int) index));
+            JsonNode value = fields.read(members.get((int) index));
             if (value != null) {
                 values.add(value);
             }
         }
         return values;
+    }
+
+    /** Returns the median of the numbers, or else the most frequent text, or null if there are no values. */
+    private static @Nullable JsonNode typical(List<JsonNode> values) {
+        double[] numbers = values.stream()
+                .filter(JsonNode::isNumber)
+                .mapToDouble(JsonNode::asDouble)
+                .toArray();
+        if (numbers.length > 0) {
+            return DoubleNode.valueOf(Quantiles.median().computeInPlace(numbers));
+        }
+        return values.stream()
+                .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse(null);
     }
 
     /** Returns the mean longitude or latitude, rounded to about 10 cm. */

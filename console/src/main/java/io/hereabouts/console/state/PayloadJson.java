@@ -73,7 +73,7 @@ public final class PayloadJson {
      * Decodes the bytes as text. Returns null if they are not UTF-8, or contain control characters other than white
      * space.
      */
-    private static @Nullable String text(ByteBuffer bytes) {
+    static @Nullable String text(ByteBuffer bytes) {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()

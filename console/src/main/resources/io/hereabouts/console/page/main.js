@@ -85,6 +85,7 @@ async function start() {
     });
     await Promise.all([
         import('./now/now.js'),
+        session.permissions.readState && !session.embedded && import('./now/title.js'),
         import('./world/world.js'),
         session.permissions.writeWorld && import('./world/import.js'),
         views.includes('subscribe') && import('./builder/builder.js'),

@@ -145,16 +145,35 @@ class OverviewTest {
     }
 
     @Test
-    void shouldGiveAMarkerItsNewestValueAndOfferOnlyNumbersAndBooleans() throws Exception {
+    void shouldGiveAMarkerItsNewestValueAndListTheNumbersAndBooleans() throws Exception {
         publish("van/1", fix(1, 2), "{\"speed\": 1, \"engine\": {\"on\": true}}", "{\"speed\": 2}", "7");
         publish("van/2", fix(1, 2), "{\"speed\": \"400\", \"at\": [1, 2], \"axles\": [{\"kg\": 9}], \"huge\": 1e999}");
 
         JsonNode overview = overview("", false, EARTH, 0, true);
 
-        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "null");
+        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "400");
         assertThat(overview.path("fields"))
                 .map(JsonNode::asText)
                 .containsExactly("axles.0.kg", "engine.on", "speed", "value");
+    }
+
+    @Test
+    void shouldGiveACellItsMostFrequentTextAndSampleOnlyShortTexts() throws Exception {
+        for (int i = 0; i <= Markers.MAX; i++) {
+            String payload = "{\"speed\": \"%s\", \"trip\": \"t%d\", \"kg\": %s, \"note\": \"%s\"}"
+                    .formatted(i % 3 == 0 ? "fast" : "slow", i, i == 0 ? "\"none\"" : "5", "n".repeat(41));
+            publish("van/" + i, fix(1, 2), payload, "Online");
+        }
+
+        JsonNode overview = overview("", false, EARTH, 0, true);
+
+        assertThat(overview.at("/crowd/cells/0/5").asText()).isEqualTo("slow");
+        JsonNode samples = overview.path("samples");
+        assertThat(samples.fieldNames()).toIterable().containsExactly("kg", "speed", "trip", "value");
+        assertThat(samples.path("kg")).map(JsonNode::asText).containsExactly("5.0");
+        assertThat(samples.path("speed")).map(JsonNode::asText).containsExactly("fast", "slow");
+        assertThat(samples.path("trip")).hasSize(9);
+        assertThat(samples.path("value")).map(JsonNode::asText).containsExactly("Online");
     }
 
     @Test

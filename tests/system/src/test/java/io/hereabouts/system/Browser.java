@@ -179,6 +179,10 @@ public final class Browser implements AutoCloseable {
         eventually(() -> assertThat(driver.getCurrentUrl()).contains(text));
     }
 
+    void hasTitle(String title) {
+        eventually(() -> assertThat(driver.getTitle()).isEqualTo(title));
+    }
+
     void back() {
         driver.navigate().back();
     }

@@ -67,6 +67,8 @@ class ConsolePageIT {
     private static final String STANDING = "#ecded0";
     private static final String LOWEST = "#5b3fc4";
     private static final String HIGHEST = "#f2c822";
+    private static final String FIRST_TEXT = "#1f6fe0";
+    private static final String SECOND_TEXT = "#f08c00";
     private static final String FORM = "dialog.sheet";
 
     private static final String SECURITY =
@@ -565,11 +567,20 @@ class ConsolePageIT {
         openAs("admin", "Now");
         // The van repeats its reading, because the tracker may not use the new rule yet.
         await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().until(() -> {
-            publish("fleet/1", "{\"temp\": 15}", "entity", "van/1", "location", "POINT (0.02 0.02)");
+            publish(
+                    "fleet/1",
+                    "{\"lat\": 0.02, \"speed\": 3, \"temp\": 15}",
+                    "entity",
+                    "van/1",
+                    "location",
+                    "POINT (0.02 0.02)");
             return browser.text("#now-alarmed-count").equals("Only with alarm (1)");
         });
         browser.sees(0.02, 0.02, ALARM);
         browser.sees(-0.02, 0.02, Browser.VEHICLE);
+        browser.hasTitle("(1) too-warm: van/1 · Hereabouts");
+        browser.sees("#now-list", "too-warm · temp 15 · speed 3 · lat 0.02");
+        browser.sees("#now-events", "temp 15 · speed 3 · lat 0.02");
 
         browser.press("#now", "Only with alarm");
         browser.sees("#now-count", "1 of 2 entities");
@@ -579,6 +590,37 @@ class ConsolePageIT {
         browser.sees("#now-alarmed-count", "(0)");
         browser.press("#now", "Only with alarm");
         browser.sees(0.02, 0.02, Browser.VEHICLE);
+        browser.hasTitle("Hereabouts");
+
+        // The browser treats the page as one in a background tab, where the list and the map rest.
+        browser.evaluate("Object.defineProperty(document, 'hidden', {value: true}).hidden");
+        publish("fleet/2", "{\"temp\": 9}", "entity", "van/2");
+        browser.hasTitle("(1) too-warm: van/2 · Hereabouts");
+    }
+
+    @Test
+    void shouldCountTheVansAtOneSpotOpenEachAndColorThemByAText() {
+        String now = Instant.now().toString();
+        String payload = "{\"lat\": 0.02, \"trip_id\": %d, \"driver\": \"d%1$d\", \"status\": \"%s\"}";
+        for (int van = 1; van <= 10; van++) {
+            fix("van/" + van, "POINT (0.02 0.02)", now, payload.formatted(van, "loaded"));
+        }
+        fix("van/11", "POINT (-0.02 0.02)", now, payload.formatted(11, MARKUP));
+        openAs("admin", "Now");
+        browser.seesLabel("10");
+        browser.press("#field", "status");
+        assertThat(browser.text("#field")).doesNotContain("lat", "trip_id", "driver");
+        browser.sees("#texts", MARKUP, "loaded");
+        browser.sees(-0.02, 0.02, FIRST_TEXT);
+        browser.sees(0.02, 0.02, SECOND_TEXT);
+
+        browser.click(0.02, 0.02);
+        browser.sees("#inspector", "Which one?", "van/1", "van/10", "loaded");
+        assertThat(browser.text("#inspector")).doesNotContain("van/11");
+        browser.press("#inspector", "van/7");
+        browser.sees("#inspector .reading", "d7");
+        browser.press("#inspector .choices", "van/3");
+        browser.sees("#inspector .reading", "d3");
     }
 
     @Test
@@ -681,7 +723,8 @@ class ConsolePageIT {
 
         browser.setTimeZone("Europe/Oslo");
         browser.reloadWith("field=load");
-        browser.press("#field", "last_reported");
+        assertThat(browser.text("#field")).doesNotContain("last_reported");
+        browser.evaluate("location.hash = location.hash.replace('field=load', 'field=last_reported')");
         browser.sees("#legend", "11 Aug 2023, 14:00:01", "11 Aug 2023, 14:00:04");
         browser.seesLabel("van/2 · 11 Aug 2023, 14:00:02");
         browser.press("#legend", "Points");

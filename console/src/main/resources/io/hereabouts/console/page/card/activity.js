@@ -5,6 +5,7 @@ import { loadMembers, memberList } from './aggregates.js';
 import { entityPath, get, session, settled } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
 import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
+import { testedBy } from '../rules/rulebook.js';
 import { aggregateOf, flatten, readingsOf, record, removeReadings } from '../common/readings.js';
 import { state } from '../common/state.js';
 import { things, thingsInView } from '../map/things.js';
@@ -258,7 +259,12 @@ export function activity(id, site, open) {
         const { value, error } = await settled(fetchEvents({ entity: id, limit: MAX_EVENTS }));
         events = (value?.events ?? events).filter(hasHappened);
         /** @param {TrackerEvent} event */
-        const row = (event) => eventRow(event, () => open(event.entity === id ? (event.geofence ?? id) : event.entity));
+        const row = (event) =>
+            eventRow(
+                event,
+                () => open(event.entity === id ? (event.geofence ?? id) : event.entity),
+                testedBy(event.rule),
+            );
         patch(
             eventList,
             events.length > 0 && [

@@ -5,7 +5,7 @@ import { activity, stateOf } from './activity.js';
 import { alertsOf } from './alerts.js';
 import { getEntity, latest, pollShown, session, statusOf } from '../common/api.js';
 import { showHistory } from './cardhistory.js';
-import { choices } from '../map/choices.js';
+import { choices, choose } from '../map/choices.js';
 import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
 import { editButton } from '../world/drawing.js';
 import { forgetButton } from './forget.js';
@@ -14,14 +14,14 @@ import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, timeShown, worldChanged } from '../common/signals.js';
 import { standingHere } from './standing.js';
 import { state, update, watch } from '../common/state.js';
-import { isOnCrowd, MOVE_MILLIS, thingAt, thingsInView } from '../map/things.js';
+import { isOnCrowd, MOVE_MILLIS, stackAt, thingsInView } from '../map/things.js';
 import { required } from '../common/values.js';
 
-/** @import { Entity, GeoJson, NearbyEntity, StateFeature } from '#api' */
+/** @import { Entity, GeoJson, StateFeature } from '#api' */
 /** @import { Child } from '#elements' */
 /** @import { Geometry } from 'ol/geom.js' */
 /** @import { Pixel } from 'ol/pixel.js' */
-/** @import { Thing } from '../map/things.js' */
+/** @import { Choice } from '../map/choices.js' */
 
 /**
  * What a card is to show.
@@ -29,7 +29,7 @@ import { required } from '../common/values.js';
  * @typedef {object} Chosen
  * @property {string} [id] the entity; without it, the card is about the position
  * @property {number[]} [at] the clicked position as `[lon, lat]`
- * @property {NearbyEntity[]} [entities] all entities at that position
+ * @property {Choice[]} [entities] all entities at that position
  * @property {boolean} [zoom] whether the map moves there
  */
 
@@ -268,12 +268,15 @@ watch(['follow'], () => {
  * @param {AbortSignal} signal
  * @param {Pixel} pixel
  * @param {number[]} at
- * @param {Thing | undefined} thing
+ * @param {Choice[]} stack the entities whose markers were clicked
  */
-async function inspectAt(signal, pixel, at, thing) {
+async function inspectAt(signal, pixel, at, stack) {
     // A failure is ignored, so that vehicles and positions can be inspected while the world model is unavailable.
-    const entities = await entitiesAt(pixel, signal).catch(() => []);
-    if (!signal.aborted) inspect({ id: thing?.id ?? entities[0]?.id, at, entities });
+    const nearby = await entitiesAt(pixel, signal).catch(() => []);
+    if (signal.aborted) return;
+    const entities = [...stack, ...nearby.filter(({ id }) => !stack.some((each) => each.id === id))];
+    if (stack.length > 1) choose(stack, (id) => inspect({ id, at, entities }));
+    else inspect({ id: entities[0]?.id, at, entities });
 }
 
 // An import or another user may have changed or deleted the entity of the open card.
@@ -286,10 +289,10 @@ worldChanged.listen(async () => {
 });
 
 mapClicked.listen(({ pixel, at }) => {
-    const thing = thingAt(pixel);
-    if (!thing && isOnCrowd(pixel) && mapZoom() < 18)
+    const stack = stackAt(pixel);
+    if (!stack.length && isOnCrowd(pixel) && mapZoom() < 18)
         map.getView().animate({ center: ol.proj.fromLonLat(at), zoom: mapZoom() + 2, duration: 300 });
-    else load((signal) => inspectAt(signal, pixel, at, thing));
+    else load((signal) => inspectAt(signal, pixel, at, stack));
 });
 timeShown.listen((isSwitch) => {
     if (isSwitch) card?.reset();

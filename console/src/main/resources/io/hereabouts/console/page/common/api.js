@@ -179,8 +179,9 @@ export function latest(millis, task, failed) {
  *
  * @param {number | (() => number)} millis
  * @param {() => unknown} task
+ * @param {{whileHidden?: boolean}} [options] whether the task also runs while the page is in a background tab
  */
-export function poll(millis, task) {
+export function poll(millis, task, { whileHidden = false } = {}) {
     /** @type {number | undefined} */
     let timer;
     let isRunning = false;
@@ -192,7 +193,7 @@ export function poll(millis, task) {
         isRunning = true;
         const begin = performance.now();
         try {
-            if (!document.hidden) await task();
+            if (whileHidden || !document.hidden) await task();
         } finally {
             const took = performance.now() - begin;
             isRunning = false;

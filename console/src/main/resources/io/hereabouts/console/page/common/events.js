@@ -60,10 +60,11 @@ export const eventBadge = (text) => h(`span.badge.${TONES.get(text.split(' ')[0]
  *
  * @param {string} entity
  * @param {string} json
+ * @param {string[]} tested
  */
-function payloadLine(entity, json) {
+function payloadLine(entity, json, tested) {
     try {
-        return fieldSummary(entity, flatten(parseForeign(json)));
+        return fieldSummary(entity, flatten(parseForeign(json)), tested);
     } catch {
         // The server has shortened the payload, so it is no longer JSON.
         return json;
@@ -75,10 +76,12 @@ function payloadLine(entity, json) {
  *
  * @param {TrackerEvent & {late?: boolean}} event
  * @param {() => unknown} onclick
+ * @param {string[]} tested the paths of the fields that the event's rule tests
  */
 export function eventRow(
     { event, rule, entity, entityName, geofence, geofenceName, time, replayed, late, distance, reason, payload },
     onclick,
+    tested,
 ) {
     const date = new Date(time);
     const isDated = Number.isFinite(+date) && (replayed || late || now() - +date >= RECENT_MILLIS);
@@ -89,7 +92,7 @@ export function eventRow(
         distance != null && rule,
         reason && (REASONS.get(reason) ?? reason),
         distance != null && `${number(Math.round(distance))}\u00a0m apart`,
-        payload && payloadLine(entity, payload),
+        payload && payloadLine(entity, payload, tested),
     ].filter(Boolean);
     return h(
         'button.item.event',

@@ -1,6 +1,7 @@
 // Prepares requests to `api/overview`, and turns its responses into texts.
 
-import { clock, clockOfField, timeOfField } from './time.js';
+import { rankOf } from './fields.js';
+import { clock, clockOfField } from './time.js';
 import { number, required } from './values.js';
 
 /** @import { Overview, StateFeature } from '#api' */
@@ -26,21 +27,21 @@ const fieldText = ([path, value]) =>
     clockOfField(path, value) ??
     (typeof value === 'number' && !Number.isInteger(value) ? +value.toPrecision(7) : value);
 
-/** @param {Field} field */
-const isTime = ([path, value]) => timeOfField(path, value) !== undefined;
-
 /**
- * Returns the first fields as one line. The list row already shows an id and a time, so the entity's id is omitted, and
- * times come last.
+ * Returns the fields that matter most as one line. The row already shows the entity's id, so that id is omitted. Other
+ * ids, times and coordinates come last.
  *
  * @param {string} id
  * @param {Field[]} fields
+ * @param {string[]} [first] the paths to begin with, such as those that an alarm tests
  */
-export const fieldSummary = (id, fields) =>
-    [...fields.filter((field) => !isTime(field)), ...fields.filter(isTime)]
-        .filter(([field, value]) => !(/id$/i.test(field) && id.endsWith(`${value}`)))
+export const fieldSummary = (id, fields, first = []) =>
+    fields
+        .filter(([path, value]) => !(/id$/i.test(path) && id.endsWith(`${value}`)))
+        .map((field) => ({ field, rank: first.includes(field[0]) ? -1 : rankOf(field) }))
+        .sort((a, b) => a.rank - b.rank)
         .slice(0, 6)
-        .map((field) => `${field[0]} ${fieldText(field)}`)
+        .map(({ field }) => `${field[0]} ${fieldText(field)}`)
         .join(' · ');
 
 /**

@@ -2,11 +2,13 @@
 // each entity and topic name, a "reading" has the top-level fields with their times. As in the latest state, a message
 // changes only the fields that it contains.
 
+import { mapValuesOf } from './fields.js';
 import { timeShown } from './signals.js';
 import { now, shownTime } from './time.js';
 import { required } from './values.js';
 
 /** @import { Payload } from '#api' */
+/** @import { MapValue } from './fields.js' */
 
 /** @typedef {[path: string, value: unknown]} Field */
 /** @typedef {{value: unknown, time: number}} Measured a top-level field, whose value is null if it was removed */
@@ -30,7 +32,7 @@ const MAX_VALUES = 1_000_000;
 
 /**
  * @typedef {object} Store
- * @property {Map<string, {topics: Map<string, Reading>, numbers: Map<string, number>, size: number}>} entities by id,
+ * @property {Map<string, {topics: Map<string, Reading>, values: Map<string, MapValue>, size: number}>} entities by id,
  *     with the least recently changed first; `topics` has the readings by topic name
  * @property {number} size the number of values
  */
@@ -89,18 +91,6 @@ export function fieldsOf({ encoding, payload }) {
     if (encoding === 'omitted') return [['value', '(too large to show)']];
     return encoding === 'base64' ? [['Base64', payload]] : flatten(payload);
 }
-
-/**
- * Returns the fields that are numbers, by their paths. Booleans become 0 and 1, and a text such as "400" is no number.
- *
- * @param {Field[]} fields
- */
-export const numbersOf = (fields) =>
-    new Map(
-        fields
-            .filter(([, value]) => typeof value === 'boolean' || Number.isFinite(value))
-            .map(([name, value]) => [name, Number(value)]),
-    );
 
 /**
  * @param {Payload} message
@@ -204,7 +194,7 @@ export function record(id, payloads, lastHeard) {
     const values = newestIn(topics);
     const size = Math.max(topics.size, count, values.length);
     removeReadings(id, store);
-    entities.set(id, { topics, numbers: numbersOf(values), size });
+    entities.set(id, { topics, values: mapValuesOf(values), size });
     store.size += size;
     while (entities.size > MAX_ENTITIES || store.size > MAX_VALUES)
         removeReadings(required(entities.keys().next().value), store);
@@ -225,9 +215,9 @@ export function removeReadings(id, store = shown()) {
 export const readingsOf = (id, store = shown()) => store.entities.get(id)?.topics ?? new Map();
 
 /**
- * Returns those values of an entity that are numbers, by their paths.
+ * Returns those values of an entity that can color the map, by their paths.
  *
  * @param {string} id
- * @returns {Map<string, number>}
+ * @returns {Map<string, MapValue>}
  */
-export const numbersOfEntity = (id) => shown().entities.get(id)?.numbers ?? new Map();
+export const valuesOfEntity = (id) => shown().entities.get(id)?.values ?? new Map();

@@ -13,6 +13,9 @@
 /** The colors of a scale, from the lowest value to the highest. */
 export const RAMP = ['#5b3fc4', '#4560d2', '#2a82d0', '#14a0bc', '#1fb799', '#62c765', '#aed03c', '#f2c822'];
 
+/** The colors of the values of a text field. None is red or gray, which mean an alarm and no value. */
+export const PALETTE = ['#1f6fe0', '#f08c00', '#12a150', '#c445c9', '#f2d422', '#22c3d6', '#8a5a2b', '#f7a1c4'];
+
 /** With fewer values than this, none counts as an outlier. */
 const MIN_VALUES = 4;
 

@@ -2,7 +2,8 @@
 
 import { ApiError, queryString, request } from '../common/api.js';
 import { rangeQuery } from './range.js';
-import { fieldsOf, numbersOf } from '../common/readings.js';
+import { mapValuesOf, rankOf } from '../common/fields.js';
+import { fieldsOf } from '../common/readings.js';
 import { required } from '../common/values.js';
 
 /** @import { Payload, Series } from '#api' */
@@ -19,9 +20,6 @@ const GAP_FACTOR = 5;
 
 const HOUR_SECONDS = 3600;
 
-/** Ids, coordinates and timestamps are numbers too, but rarely the ones that a user wants to see first. */
-const UNINTERESTING = /(^|[._])(id|ID|lat|latitude|lon|lng|long|longitude|time|timestamp|ts|tst)$|[a-z]I[dD]$/;
-
 /**
  * Returns the numbers in some payloads by their labels, with the most interesting first.
  *
@@ -32,13 +30,17 @@ const UNINTERESTING = /(^|[._])(id|ID|lat|latitude|lon|lng|long|longitude|time|t
 export function measuresOf(payloads, byTopic) {
     /** @type {Map<string, Set<string>>} */
     const topics = new Map();
+    /** @type {Map<string, number>} */
+    const ranks = new Map();
     for (const each of payloads)
-        for (const path of numbersOf(fieldsOf(each)).keys()) {
+        for (const [path, value] of mapValuesOf(fieldsOf(each))) {
+            if (typeof value !== 'number') continue;
             const field = typeof each.payload === 'object' ? path : '.';
+            ranks.set(field, rankOf([path, value]));
             topics.set(field, (topics.get(field) ?? new Set()).add(each.topic));
         }
     /** @param {string} field */
-    const rank = (field) => (/speed/i.test(field) ? 0 : UNINTERESTING.test(field) ? 2 : 1);
+    const rank = (field) => (/speed/i.test(field) ? -1 : (ranks.get(field) ?? 0));
     /** @type {Map<string, Measure>} */
     const measures = new Map();
     for (const [field, names] of [...topics].sort(([a], [b]) => rank(a) - rank(b))) {

@@ -5,6 +5,8 @@ import { update } from '../common/state.js';
 
 /** @import { NearbyEntity } from '#api' */
 
+/** @typedef {Pick<NearbyEntity, 'id' | 'name' | 'category'>} Choice an entity, with `category` as the hint beside it */
+
 /**
  * Sorts the entities at a click by how likely the user meant them. Up to three nearby points or lines come first, then
  * the areas that contain the position from small to large, and then the rest. If many entities are nearby, the areas
@@ -39,7 +41,7 @@ export const choices = (entities, chosen) =>
 /**
  * Calls `chosen` with the id of one of the entities. If there are several, a card on the map asks the user to choose.
  *
- * @param {NearbyEntity[]} entities
+ * @param {Choice[]} entities
  * @param {(id: string) => unknown} chosen
  */
 export function choose(entities, chosen) {
@@ -58,4 +60,6 @@ export function choose(entities, chosen) {
     update({ entity: '' });
     fill($('inspector'), h('div.row', h('h2', 'Which one?'), closer('Close', close)), choices(entities, done));
     $('inspector').focus({ preventScroll: true });
+    // On a phone, the panel is directly below the map, so scrolling to the top brings it into view.
+    $('workspace').scrollTop = 0;
 }

@@ -16,9 +16,10 @@ let mayChooseField = true;
 /**
  * Formats a value of the field that colors the map.
  *
- * @param {number} value
+ * @param {number | string} value
  */
-export const valueText = (value) => clockOfField(state.field, value) ?? number(value);
+export const valueText = (value) =>
+    typeof value === 'string' ? value : (clockOfField(state.field, value) ?? number(value));
 
 /**
  * Offers fields for coloring.
@@ -58,6 +59,17 @@ export function showLegends(scales, counts) {
     const median = (scales.points ?? scales.places) && ' · median color';
     patch($('density'), h('i'), '1', h('i'), counts.hasHigher && '≥ ', `${number(counts.max)} entities`, median);
 }
+
+/**
+ * Shows the legend of a text field.
+ *
+ * @param {[text: string, colour: string][]} entries
+ */
+export const showTexts = (entries) =>
+    patch(
+        $('texts'),
+        entries.map(([text, colour]) => h('span', { colour, title: text }, text)),
+    );
 
 /**
  * @param {Kind} kind

@@ -3,11 +3,13 @@
 // frame.
 
 import { $, findAll, h } from '../common/dom.js';
-import { offerFields, showLegends, valueText } from './legend.js';
+import { mapValuesOf, SeenFields } from '../common/fields.js';
+import { offerFields, showLegends, showTexts, valueText } from './legend.js';
 import { map } from './map.js';
 import { colourPlaces, hasShape } from './places.js';
-import { aggregateOf, numbersOf, numbersOfEntity, readingsOf } from '../common/readings.js';
-import { areSums, magnitude, parseLimits, rampColour, scaleOf } from '../common/scale.js';
+import { aggregateOf, readingsOf, valuesOfEntity } from '../common/readings.js';
+import { areSums, magnitude, PALETTE, parseLimits, rampColour, scaleOf } from '../common/scale.js';
+import { stacksOf } from './stacks.js';
 import { state, update, watch } from '../common/state.js';
 import { colour } from './styles.js';
 import { age, shownNow, shownTime } from '../common/time.js';
@@ -17,6 +19,8 @@ import { required } from '../common/values.js';
 /** @import { Coordinate } from 'ol/coordinate.js' */
 /** @import { Extent } from 'ol/extent.js' */
 /** @import { Pixel } from 'ol/pixel.js' */
+/** @import { Choice } from './choices.js' */
+/** @import { MapValue } from '../common/fields.js' */
 /** @import { Scale } from '../common/scale.js' */
 
 /**
@@ -28,19 +32,21 @@ import { required } from '../common/values.js';
  * @property {boolean} isSilent
  * @property {boolean} [isAlarmed] whether an alarm is raised
  * @property {boolean} [isPlace] whether the entity is a line or an area
- * @property {Map<string, number>} [numbers] the values by field, if they are not those of the entity's readings
+ * @property {Map<string, MapValue>} [values] the values by field, if they are not those of the entity's readings
  * @property {Coordinate} from where the marker's animation begins
  * @property {Coordinate} to the marker's position
  * @property {number} changed when the animation began, as by `performance.now`
  * @property {Coordinate[]} trail
  * @property {number | null} [heading] the direction on the screen, in radians clockwise from east
- * @property {number} [value] the value of the field that colors the markers
+ * @property {MapValue} [value] the value of the field that colors the markers
  */
 
 /**
  * @typedef {Pick<Thing, 'id' | 'time' | 'isVehicle'>
- *     & Partial<Pick<Thing, 'name' | 'isSilent' | 'isAlarmed' | 'isPlace' | 'numbers'>>} Facts
+ *     & Partial<Pick<Thing, 'name' | 'isSilent' | 'isAlarmed' | 'isPlace' | 'values'>>} Facts
  */
+
+/** @typedef {{thing: Thing, x: number, y: number}} Marker a thing at its pixel */
 
 /**
  * The entities in one grid cell of a crowd.
@@ -50,7 +56,7 @@ import { required } from '../common/values.js';
  * @property {number} size the diameter as a part of the cell's width
  * @property {boolean} isAlarmed
  * @property {boolean} isSilent
- * @property {number} [value] their median
+ * @property {MapValue} [value] their median, or their most frequent text
  */
 
 /**
@@ -69,9 +75,6 @@ import { required } from '../common/values.js';
 export const MOVE_MILLIS = 1000;
 
 const MAX_THINGS = 20_000;
-/** The maximum number of fields to offer for coloring. One entity can fill only a part of that list. */
-const MAX_FIELDS = 500;
-const MAX_FIELDS_PER_ENTITY = 100;
 const TRAIL = 8;
 const FONT = '600 11px Inter, system-ui, sans-serif';
 
@@ -84,6 +87,13 @@ const NARROW = 500;
 
 /** If more than this many markers are in view, they are drawn as small dots without animation. */
 const MANY = 600;
+
+/** Markers that are at most this many pixels apart cover each other, and form a stack. */
+const STACK_PIXELS = 6;
+
+/** The number of a smaller stack is left out among `MANY` dots, and where it would hide another marker. */
+const LARGE_STACK = 5;
+const MAX_NUMBERS = 100;
 
 /** A dot of a crowd fills its cell only if it has at least this many entities. */
 const MIN_FULL_DOT = 5;
@@ -116,14 +126,7 @@ export function thingsInView() {
 const canvas = h('canvas.things');
 const context = required(canvas.getContext('2d'));
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
-/** @type {Set<string>} */
-const fields = new Set();
-/**
- * The number of names that each entity has added to `fields`.
- *
- * @type {Map<string, number>}
- */
-const fieldsAdded = new Map();
+const fields = new SeenFields();
 /** The geometry of the map's last frame. Until the first frame, no marker is in view. */
 let frame = { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolution: 1 };
 /** @type {number | undefined} */
@@ -140,6 +143,28 @@ let lastScales = scales;
  * @type {number | null}
  */
 let largestPoint = null;
+
+/**
+ * The colors of the field's texts. A text keeps its color until the user chooses another field.
+ *
+ * @type {Map<string, string>}
+ */
+const textColours = new Map();
+let hasTexts = false;
+
+/**
+ * The stacks of the last frame, each with the marker on top first. A marker that covers no other is a stack of one.
+ *
+ * @type {Marker[][]}
+ */
+let stacks = [];
+
+/**
+ * The pixel boxes of the numbers in the last frame, by their stacks.
+ *
+ * @type {Map<Marker[], Extent>}
+ */
+let numberBoxes = new Map();
 
 /** @type {Crowd | null} */
 let crowd = null;
@@ -203,7 +228,7 @@ const between = ({ from, to }, part) => from.map((start, axis) => start + (to[ax
  * @param {Map<string, Thing>} all
  * @param {Facts & {position: number[]}} facts
  */
-export function place(all, { id, position, time, isVehicle, name, isSilent = false, isAlarmed, isPlace, numbers }) {
+export function place(all, { id, position, time, isVehicle, name, isSilent = false, isAlarmed, isPlace, values }) {
     const before = all.get(id);
     const to = ol.proj.fromLonLat(position);
     const [east, north] = before ? [to[0] - before.to[0], to[1] - before.to[1]] : [0, 0];
@@ -221,7 +246,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
         isSilent,
         isAlarmed,
         isPlace,
-        numbers,
+        values,
     };
     if (before && (east || north || !Object.is(time, before.time))) {
         const isJump = Math.abs(time - before.time) > MAX_GAP_MILLIS;
@@ -233,12 +258,7 @@ export function place(all, { id, position, time, isVehicle, name, isSilent = fal
     all.delete(id);
     all.set(id, thing);
     if (all.size > MAX_THINGS) all.delete(required(all.keys().next().value));
-    for (const field of numbersOfEntity(id).keys()) {
-        const added = fieldsAdded.get(id) ?? 0;
-        if (fields.has(field) || fields.size >= MAX_FIELDS || added >= MAX_FIELDS_PER_ENTITY) continue;
-        fields.add(field);
-        fieldsAdded.set(id, added + 1);
-    }
+    for (const [path, value] of valuesOfEntity(id)) fields.add(path, value, id);
 }
 
 export function clearOverview() {
@@ -252,7 +272,7 @@ export function clearOverview() {
  * @param {Overview} overview
  * @param {string} field the field that was requested
  */
-export function showOverview({ markers, crowd: summary, fields: names = [], aggregatedField }, field) {
+export function showOverview({ markers, crowd: summary, samples = {}, aggregatedField }, field) {
     const ids = new Set(markers.map(({ id }) => id));
     [...things.now.keys()].filter((id) => !ids.has(id)).forEach((id) => things.now.delete(id));
     for (const { id, geometry, properties } of markers) {
@@ -260,11 +280,11 @@ export function showOverview({ markers, crowd: summary, fields: names = [], aggr
         const { name, eventTime, fixTime, silent, value, alarmed: isAlarmed, shape: isPlace } = properties;
         const status = { isVehicle: fixTime != null, isSilent: silent.length > 0, isAlarmed, isPlace };
         const [position, time] = [geometry.coordinates, Date.parse(eventTime ?? '')];
-        place(things.now, { id, position, time, name, ...status, numbers: numbersOf([[field, value]]) });
+        place(things.now, { id, position, time, name, ...status, values: mapValuesOf([[field, value]]) });
     }
     crowd = summary ? crowdOf(summary, field) : null;
     aggregatedNow = aggregatedField;
-    names.forEach((name) => fields.size < MAX_FIELDS && fields.add(name));
+    for (const [path, values] of Object.entries(samples)) values.forEach((value) => fields.add(path, value));
 }
 
 /**
@@ -273,7 +293,7 @@ export function showOverview({ markers, crowd: summary, fields: names = [], aggr
  * @returns {Crowd}
  */
 function crowdOf({ cells, cellWidth, shape, fixTime }, field) {
-    const rows = /** @type {number[][]} */ (cells);
+    const rows = /** @type {[number, number, number, number, number, MapValue | null][]} */ (cells);
     const numbers = rows.map(([, , count]) => count);
     const counts = required(scaleOf(numbers, [1, Math.max(MIN_FULL_DOT, required(scaleOf(numbers)).max)]));
     return {
@@ -330,19 +350,22 @@ function updateScales(points, places) {
 
 /** Updates the legends and the list of fields for coloring, and schedules a repaint of the markers. */
 export function repaint() {
-    offerFields(fields, () => (thingsInView() === things.now ? aggregatedNow : aggregatedLive()));
+    offerFields(fields.offered(), () => (thingsInView() === things.now ? aggregatedNow : aggregatedLive()));
     const all = shown();
     for (const thing of all)
-        thing.value = state.field ? (thing.numbers ?? numbersOfEntity(thing.id)).get(state.field) : undefined;
+        thing.value = state.field ? (thing.values ?? valuesOfEntity(thing.id)).get(state.field) : undefined;
     const many = shownCrowd();
     /** @param {boolean} ofPlaces */
     const valuesOf = (ofPlaces) => {
         const dots = many?.field === state.field && many.isPlace === ofPlaces ? many.dots : [];
         const coloured = isPlain() ? [] : [...all.filter(({ isPlace = false }) => isPlace === ofPlaces), ...dots];
-        return coloured.flatMap(({ value }) => value ?? []);
+        return coloured.flatMap(({ value }) => (typeof value === 'number' ? value : []));
     };
     updateScales(valuesOf(false), valuesOf(true));
     showLegends(scales, many?.counts);
+    colourTexts(
+        isPlain() || scales.points || scales.places ? [] : [...all, ...(many?.field === state.field ? many.dots : [])],
+    );
     const places = all.filter(({ isPlace }) => isPlace);
     colourPlaces(new Map(places.map((each) => [each.id, hasScale() && each.value == null ? null : colourOf(each)])), {
         isCrowded: many != null || all.length - places.length > MANY,
@@ -352,19 +375,42 @@ export function repaint() {
 }
 
 /**
- * Returns the marker nearest to a pixel, or undefined if no marker is close enough to have been clicked.
+ * Gives the free colors to the texts that are new, and shows the legend of those on the map.
+ *
+ * @param {(Thing | Dot)[]} coloured
+ */
+function colourTexts(coloured) {
+    const texts = [...new Set(coloured.flatMap(({ value }) => (typeof value === 'string' ? value : [])))].sort();
+    hasTexts = texts.length > 0;
+    for (const text of texts)
+        if (textColours.size < PALETTE.length && !textColours.has(text))
+            textColours.set(text, PALETTE[textColours.size]);
+    const entries = [...textColours].filter(([text]) => texts.includes(text));
+    showTexts(entries.length < texts.length ? [...entries, ['others', colour('muted')]] : entries);
+}
+
+/**
+ * Returns the entities of the stack nearest to a pixel, or none if no marker is close enough to have been clicked.
  *
  * @param {Pixel} pixel
+ * @returns {Choice[]}
  */
-export function thingAt([x, y]) {
-    let nearest;
+export function stackAt([x, y]) {
+    /** @type {Marker[]} */
+    let nearest = [];
     let least = matchMedia('(pointer: coarse)').matches ? 20 : 11;
-    for (const thing of shown().filter((each) => !isShapeOnly(each))) {
-        const [left, top] = toPixel(between(thing, progress(thing)));
-        const distance = Math.hypot(left - x, top - y) - (thing.isVehicle ? 2 : 0);
-        if (distance <= least) [nearest, least] = [thing, distance];
+    for (const stack of stacks) {
+        if (ol.extent.containsXY(numberBoxes.get(stack) ?? ol.extent.createEmpty(), x, y))
+            [nearest, least] = [stack, -Infinity];
+        for (const target of stack) {
+            const distance = Math.hypot(target.x - x, target.y - y) - (stack[0].thing.isVehicle ? 2 : 0);
+            if (distance <= least) [nearest, least] = [stack, distance];
+        }
     }
-    return nearest;
+    const { compare } = new Intl.Collator('en', { numeric: true });
+    return nearest
+        .map(({ thing }) => ({ id: thing.id, name: thing.name ?? null, category: detailsOf(thing).join(' · ') }))
+        .sort((a, b) => compare(a.name ?? a.id, b.name ?? b.id));
 }
 
 /**
@@ -388,11 +434,12 @@ function schedule() {
     });
 }
 
-const hasScale = () => scales.points != null || scales.places != null;
+const hasScale = () => hasTexts || scales.points != null || scales.places != null;
 
 /** @param {Pick<Thing, 'value' | 'isVehicle' | 'isPlace'>} thing */
 function colourOf({ value, isVehicle, isPlace }) {
     if (!hasScale()) return colour(isVehicle ? 'vehicle' : 'accent');
+    if (typeof value === 'string') return (hasTexts && textColours.get(value)) || colour('muted');
     const scale = isPlace ? scales.places : scales.points;
     return scale && value != null ? rampColour(scale, value) : colour('muted');
 }
@@ -427,7 +474,48 @@ function paint() {
         if (!isShapeOnly(thing)) paintMarker(thing, x, y, part, isCrowded, scale);
         return { thing, x, y };
     });
+    // A bus that passes a sensor forms no stack with it.
+    const topFirst = markers.filter(({ thing }) => !isShapeOnly(thing)).reverse();
+    stacks = [true, false].flatMap((isVehicle) =>
+        stacksOf(
+            topFirst.filter(({ thing }) => thing.isVehicle === isVehicle),
+            STACK_PIXELS * scale,
+        ),
+    );
+    paintNumbers(topFirst, isCrowded);
     if (state.labels && !isPlain()) paintLabels(markers, isCrowded || many != null);
+}
+
+/**
+ * Paints the number of markers above each stack, the largest stack first. No number hides another number, an alarm, a
+ * silent entity or the chosen entity.
+ *
+ * @param {Marker[]} markers
+ * @param {boolean} isCrowded
+ */
+function paintNumbers(markers, isCrowded) {
+    numberBoxes = new Map();
+    const urgent = markers.filter(({ thing }) => rank(thing) >= 2);
+    const wanted = stacks.filter(({ length }) => length >= (isCrowded ? LARGE_STACK : 2));
+    Object.assign(context, { globalAlpha: 1, font: FONT, textBaseline: 'middle' });
+    for (const stack of wanted.sort((a, b) => b.length - a.length).slice(0, MAX_NUMBERS)) {
+        const [x, y, text] = [stack[0].x, stack[0].y - 16, String(stack.length)];
+        const half = 3.5 + 3.5 * text.length;
+        const box = [x - half, y - 7, x + half, y + 6];
+        const around = ol.extent.buffer(box, 2);
+        const spared = stack.length < LARGE_STACK ? markers : urgent;
+        if (spared.some((other) => ol.extent.containsXY(around, other.x, other.y))) continue;
+        if ([...numberBoxes.values()].some((other) => ol.extent.intersects(around, other))) continue;
+        numberBoxes.set(stack, box);
+        Object.assign(context, { fillStyle: colour('text') }).beginPath();
+        context.roundRect(x - half, y - 7, 2 * half, 14, 7);
+        context.moveTo(x + 3, y + 6);
+        context.lineTo(x, y + 11);
+        context.lineTo(x - 3, y + 6);
+        context.fill();
+        context.fillStyle = colour('surface');
+        context.fillText(text, x - context.measureText(text).width / 2, y + 0.5);
+    }
 }
 
 /**
@@ -451,12 +539,18 @@ function paintMarker(thing, x, y, part, isCrowded, scale) {
         context.fillStyle = colour('surface');
         disc(x, y, isCrowded ? 3.5 : 5.5, 1);
         Object.assign(context, { strokeStyle: colour('bad'), lineWidth: isCrowded ? 2 : 3 }).stroke();
-    } else if (isCrowded) {
-        disc(x, y, 3, 1);
     } else {
-        if (heading != null) arrow(x, y, heading, scale);
+        if (isCrowded) disc(x, y, 3, 1);
+        else if (heading != null) arrow(x, y, heading, scale);
         else disc(x, y, (isVehicle || thing.value != null ? 6.5 : 4.5) * scale, 1);
-        Object.assign(context, { strokeStyle: colour('surface'), lineWidth: 1.5 * scale, lineJoin: 'round' }).stroke();
+        // No scale has the color of the text, so this outline shows a marker on a road or an area of its own color.
+        const isColoured = thing.value != null && hasScale();
+        if (isCrowded && !isColoured) return;
+        const outline = {
+            strokeStyle: colour(isColoured ? 'text' : 'surface'),
+            lineWidth: isCrowded ? 0.75 : 1.5 * scale,
+        };
+        Object.assign(context, outline, { lineJoin: 'round' }).stroke();
     }
 }
 
@@ -480,20 +574,26 @@ function paintCrowd({ dots, field, isVehicle, isPlace }) {
     }
 }
 
-/** @param {Thing} thing */
-function labelOf(thing) {
-    const { id, name, time, value, isAlarmed, isSilent } = thing;
-    if (value != null && frame.size[0] < NARROW && scales.points && isShapeOnly(thing)) return valueText(value);
-    const title = name ?? id;
+/**
+ * Returns the texts that follow an entity's name, such as its value and its age.
+ *
+ * @param {Thing} thing
+ */
+function detailsOf({ time, value, isAlarmed, isSilent }) {
     const when = shownNow() - time > OLD_MILLIS && age(time);
     return [
-        title.length > 32 ? `${title.slice(0, 31)}…` : title,
         value != null && valueText(value),
         isAlarmed && 'alarm',
         isSilent ? `silent, ${Number.isNaN(time) ? 'never heard' : age(time)}` : when,
-    ]
-        .filter(Boolean)
-        .join(' · ');
+    ].filter(Boolean);
+}
+
+/** @param {Thing} thing */
+function labelOf(thing) {
+    const { id, name, value } = thing;
+    if (value != null && frame.size[0] < NARROW && scales.points && isShapeOnly(thing)) return valueText(value);
+    const title = name ?? id;
+    return [title.length > 32 ? `${title.slice(0, 31)}…` : title, ...detailsOf(thing)].join(' · ');
 }
 
 /** Returns the pixel boxes of the buttons and the legend on top of the map, which labels must avoid. */
@@ -504,10 +604,10 @@ const controlBoxes = () =>
 
 /**
  * Paints the markers' labels, omitting those that would cover another label or a marker. Fixed sensors get labels only
- * if the map is zoomed in or has few markers. The label of a place with a value may cover ordinary markers, because the
- * place would otherwise lose it among many points.
+ * if the map is zoomed in or has few markers. The label of a place with a value covers ordinary markers if it must,
+ * because the place would otherwise lose it among many points.
  *
- * @param {{thing: Thing, x: number, y: number}[]} markers
+ * @param {Marker[]} markers
  * @param {boolean} isCrowded
  */
 function paintLabels(markers, isCrowded) {
@@ -528,11 +628,15 @@ function paintLabels(markers, isCrowded) {
     const boxesOf = (some, radius) =>
         some.filter(({ thing }) => !isShapeOnly(thing)).map(({ x, y }) => ol.extent.buffer([x, y, x, y], radius));
     const urgent = markers.filter(({ thing }) => rank(thing) >= 2);
-    const taken = [...controlBoxes(), ...boxesOf(urgent, 7)];
+    const taken = [...controlBoxes(), ...numberBoxes.values(), ...boxesOf(urgent, 7)];
     const ordinary = boxesOf(wanted, 5);
+    // A stack is labeled only with an entity that stands out, because any other name would be an arbitrary choice.
+    const covered = new Set(
+        stacks.flatMap((stack) => (stack.length > 1 ? stack.slice(rank(stack[0].thing) < 2 ? 0 : 1) : [])),
+    );
     const limit = taken.length + Math.max(MIN_LABELS, (frame.size[0] * frame.size[1]) / AREA_PER_LABEL);
     Object.assign(context, { font: FONT, textBaseline: 'middle' });
-    for (const { thing, x, y } of wanted) {
+    for (const { thing, x, y } of wanted.filter((marker) => !covered.has(marker))) {
         const text = labelOf(thing);
         const width = context.measureText(text).width + 10;
         const centred = Math.max(0, Math.min(frame.size[0] - width, x - width / 2));
@@ -540,12 +644,15 @@ function paintLabels(markers, isCrowded) {
             ? [0, -20, 20, -40, 40].map((shift) => [centred, y + shift - 9])
             : [x + 13, x - 13 - width].map((left) => [left, y - 9]);
         const boxes = corners.map(([left, top]) => [left, top, left + width, top + 18]);
-        const obstacles = isValuedPlace(thing) ? [taken] : [taken, ordinary];
-        /** @param {Extent} box */
-        const isFree = (box) =>
-            ol.extent.containsExtent([0, 0, ...frame.size], box) &&
-            !obstacles.some((others) => others.some((other) => ol.extent.intersects(box, other)));
-        const box = boxes.find(isFree) ?? (isChosen(thing.id) && boxes[0]);
+        /** @param {...Extent[]} obstacles */
+        const freeBox = (...obstacles) =>
+            boxes.find(
+                (box) =>
+                    ol.extent.containsExtent([0, 0, ...frame.size], box) &&
+                    !obstacles.some((others) => others.some((other) => ol.extent.intersects(box, other))),
+            );
+        const box =
+            freeBox(taken, ordinary) || (isValuedPlace(thing) && freeBox(taken)) || (isChosen(thing.id) && boxes[0]);
         if (!box) continue;
         const [left, top] = box;
         Object.assign(context, { globalAlpha: 0.92, fillStyle: colour('surface') }).beginPath();
@@ -627,7 +734,10 @@ function disc(x, y, radius, alpha) {
 }
 
 $('labels').onchange = () => update({ labels: $('labels').checked ? '1' : '' });
-watch(['field'], () => (largestPoint = null));
+watch(['field'], () => {
+    largestPoint = null;
+    textColours.clear();
+});
 watch(['view', 'field', 'points', 'places'], () => (lastScales = { points: null, places: null }));
 watch(['view', 'field', 'points', 'places', 'labels', 'entity', 'follow'], () => {
     $('labels').checked = state.labels !== '';

@@ -10,6 +10,7 @@ import { bboxParameter, fieldSummary, warningOf } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
 import { record, stateValues } from '../common/readings.js';
 import { isBehind } from '../history/recording.js';
+import { testedBy } from '../rules/rulebook.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
 import { state, watch } from '../common/state.js';
 import { clearOverview, MOVE_MILLIS, repaint, showOverview, things, thingsInView } from '../map/things.js';
@@ -79,7 +80,8 @@ function viewport() {
 /** @param {StateFeature} entity */
 function row({ id, properties }) {
     const { name, fixTime, silent, alarmed, alarms, payloads } = properties;
-    const rules = [...new Set(alarms?.map(({ rule }) => rule))].join(', ');
+    const rules = [...new Set(alarms?.map(({ rule }) => rule))];
+    const values = fieldSummary(id, stateValues(payloads), rules.length ? rules.flatMap(testedBy) : [state.field]);
     const time = timeOf(properties);
     return h(
         'button.item.thing',
@@ -88,10 +90,10 @@ function row({ id, properties }) {
         h(
             'span',
             h('span', h('b', name ?? id), name && h('span.hint', ` ${id}`)),
-            h('span.hint', [rules, fieldSummary(id, stateValues(payloads))].filter(Boolean).join(' · ')),
+            h('span.hint', [rules.join(', '), values].filter(Boolean).join(' · ')),
         ),
         silent.length > 0 && h('span.badge.bad', 'silent'),
-        alarmed && h('span.badge.bad', { title: rules }, 'alarm'),
+        alarmed && h('span.badge.bad', { title: rules.join(', ') }, 'alarm'),
         h('time.hint', { title: clock(time) }, age(time)),
     );
 }
@@ -154,7 +156,7 @@ function renderEvents(warnings) {
     patch(
         $('now-events'),
         warnings.map((warning) => h('p.warning', warning)),
-        events.map((event) => eventRow(event, () => inspect({ id: event.entity, zoom: true }))),
+        events.map((event) => eventRow(event, () => inspect({ id: event.entity, zoom: true }), testedBy(event.rule))),
         events.length + warnings.length === 0 && h('p.hint', hint),
     );
 }

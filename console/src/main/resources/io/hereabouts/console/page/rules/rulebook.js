@@ -36,6 +36,17 @@ export const problemsOf = (rule) =>
     );
 
 /**
+ * Returns the paths of the payload's fields that raise an alarm. It returns none until the rules have been read, which
+ * needs the permission `administer`.
+ *
+ * @param {string | null | undefined} alarm the name of the rule
+ */
+export function testedBy(alarm) {
+    const raise = book.rules.find(({ key, name }) => key === 'alarms' && name === alarm)?.keys.raise;
+    return [...String(raise).matchAll(/\bpayload\.([\w.]+)/g)].map(([, path]) => path);
+}
+
+/**
  * Returns the status of a webhook, or undefined for any other rule.
  *
  * @param {Rule} rule

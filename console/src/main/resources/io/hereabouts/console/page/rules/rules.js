@@ -6,7 +6,7 @@ import { sheet } from '../common/dialogs.js';
 import { $, button, closer, fill, h, help, patch } from '../common/dom.js';
 import { eventRow } from '../common/events.js';
 import { inspect } from '../card/inspector.js';
-import { book, deliveryOf, isEditable, loadRules, problemsOf } from './rulebook.js';
+import { book, deliveryOf, isEditable, loadRules, problemsOf, testedBy } from './rulebook.js';
 import { deleteRule, editRule } from './ruledialog.js';
 import { formOf, FORMS } from './ruleforms.js';
 import { causesEvents, concerns, webhooksOf } from './ruleset.js';
@@ -150,7 +150,9 @@ function recentEvents(rule) {
     return h(
         'div.list',
         { role: 'group', ariaLabel: `Recent events of ${rule.name}` },
-        own.length ? own.map((event) => eventRow(event, () => open(event))) : h('p.hint', 'No recent events.'),
+        own.length
+            ? own.map((event) => eventRow(event, () => open(event), testedBy(event.rule)))
+            : h('p.hint', 'No recent events.'),
     );
 }
 
