@@ -90,14 +90,7 @@ final class TrainingRun {
             execute("pub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "--retain", "-m", "trained");
             execute("sub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "-C", "1");
             if (Runtime.version().feature() >= 25) {
-                var unused = new Demo(
-                                town,
-                                "127.0.0.1",
-                                stack.mqttPort(),
-                                LOAD_RATE,
-                                endpoint.metrics(),
-                                line -> {},
-                                line -> {})
+                var unused = new Demo(town, "127.0.0.1", stack.mqttPort(), LOAD_RATE, line -> {})
                         .run(LOAD_DURATION, new CountDownLatch(1));
             }
         }
