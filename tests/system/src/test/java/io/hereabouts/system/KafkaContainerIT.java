@@ -53,10 +53,10 @@ class KafkaContainerIT {
         List<String> lines = new CopyOnWriteArrayList<>();
 
         try (EmbeddedStack stack = EmbeddedStack.launch(settings, metrics, town.entities())) {
-            boolean invariantsHold = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, metrics, lines::add, lines::add)
+            Demo.Report report = new Demo(town, "127.0.0.1", stack.mqttPort(), 100, lines::add)
                     .run(Duration.ofSeconds(5), new CountDownLatch(1));
 
-            assertThat(invariantsHold).as("%s", lines).isTrue();
+            assertThat(report.isExact()).as("%s", report.table()).isTrue();
             assertThat(lines).anyMatch(line -> line.contains("in two-stage"));
         }
         assertThat(database.sql("SELECT count(*) FROM hereabouts.entity"))
