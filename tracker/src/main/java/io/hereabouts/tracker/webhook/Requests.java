@@ -45,7 +45,6 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpScheme;
-import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.component.LifeCycle;
@@ -147,9 +146,9 @@ final class Requests implements AutoCloseable {
     /**
      * Checks the addresses of the receiver, because the client itself resolves only the name of the proxy.
      *
-     * <p>The proxy could get another answer from the DNS, so plain HTTP names the checked address. HTTPS keeps the
-     * name, even if only the proxy can resolve it. Such a request is sent only after the server has shown a certificate
-     * for that name, which a metadata service cannot do.
+     * <p>The proxy gets the name, because a virtual host needs it. With HTTPS, it is enough that the proxy can resolve
+     * the name. Such a request is sent only after the server has shown a certificate for that name, which a metadata
+     * service cannot do.
      */
     private CompletableFuture<AttemptOutcome> sendThroughProxy(Request request) {
         long start = System.nanoTime();
@@ -163,10 +162,6 @@ final class Requests implements AutoCloseable {
                 .thenCompose(found -> {
                     if (found.stream().anyMatch(address -> RefusedAddresses.contains(address.getAddress()))) {
                         return CompletableFuture.failedFuture(new ConnectException(RefusedAddresses.REASON));
-                    }
-                    if (!isTls) {
-                        request.host(
-                                HostPort.normalizeHost(found.get(0).getAddress().getHostAddress()));
                     }
                     return send(request, timeout.minusNanos(System.nanoTime() - start));
                 })

@@ -208,9 +208,9 @@ class RequestsTest {
     }
 
     @Test
-    void shouldGiveAProxyTheCheckedAddressOfAPlainUrlUnlessItsHostIsExempt() throws Exception {
-        String url = receiver.url("/a%20b?sig=x%2By");
-        Files.writeString(directory.resolve("api"), url.replace("127.0.0.1", "localhost") + "\nX-Key: SECRET");
+    void shouldGiveAProxyTheHostNameOfAPlainUrlUnlessItsHostIsExempt() throws Exception {
+        String url = receiver.url("/a%20b?sig=x%2By").replace("127.0.0.1", "localhost");
+        Files.writeString(directory.resolve("api"), url + "\nX-Key: SECRET");
         try (ForwardProxy proxy = new ForwardProxy("http")) {
             assertThat(post("url-file: api").kind()).isEqualTo(AttemptOutcome.Kind.DELIVERED);
             System.setProperty("http.nonProxyHosts", "local*");
