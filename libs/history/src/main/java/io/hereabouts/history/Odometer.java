@@ -26,6 +26,10 @@ final class Odometer {
     /** The way through a fix is a sharp detour if it is so many times as long as the direct way. */
     private static final double SHARP_DETOUR = 1.5;
 
+    // A lone fix away from a parked entity is a trip if it is this far, and if the entity had this long to return.
+    private static final double MIN_TRIP_METRES = 1_000;
+    private static final long MIN_TRIP_MILLIS = 600_000;
+
     /** Two live fixes that are further apart than this have a gap between them, which a replay can fill. */
     private static final long GAP_MILLIS = 3_600_000;
 
@@ -95,7 +99,8 @@ final class Odometer {
         double there = metres(before, fix);
         double back = metres(fix, after);
         double direct = metres(before, after);
-        return (direct <= 2 * JITTER_METRES && Math.min(there, back) > 2 * JITTER_METRES)
+        boolean mayBeTrip = there >= MIN_TRIP_METRES && millis(before, after) >= MIN_TRIP_MILLIS;
+        return (!mayBeTrip && direct <= 2 * JITTER_METRES && Math.min(there, back) > 2 * JITTER_METRES)
                 || (there + back > SHARP_DETOUR * direct
                         && there + back > SUSPICIOUS_METRES_PER_MILLI * millis(before, after));
     }

@@ -77,6 +77,16 @@ class OdometerTest {
         assertThat(metres()).isCloseTo(1_000, within(0.01));
     }
 
+    @ParameterizedTest
+    @CsvSource({"40000, 160000", "300, 0"})
+    void shouldCountTheTripsOfAVanThatReportsOnlyAtItsStops(double east, double expected) {
+        for (int hour = 0; hour <= 4; hour++) {
+            add(3_600 * hour, hour % 2 * east, 0);
+        }
+
+        assertThat(metres()).isCloseTo(expected, within(1.0));
+    }
+
     private void add(double seconds, double east, double north) {
         long time = Math.round(seconds * 1_000);
         double lon = Math.IEEEremainder(180 + Math.toDegrees(east / 6_378_137), 360);
