@@ -16,7 +16,8 @@ def alert(event):
     """Prints the event. Send your own email or text message here. After an exception, the event is posted again."""
     who = event["entityName"] or event["entity"]
     place = event["geofenceName"] or event.get("geofence")
-    print(f"{event['rule']}: {event['event']} {who}" + (f" at {place}" if place else ""), flush=True)
+    rule = event.get("rule") or event["collection"]  # Version 4.1.0 gave an arrival no rule.
+    print(f"{rule}: {event['event']} {who}" + (f" at {place}" if place else ""), flush=True)
 
 
 def is_authentic(headers, body):

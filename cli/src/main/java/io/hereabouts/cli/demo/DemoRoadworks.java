@@ -85,7 +85,7 @@ final class DemoRoadworks {
         String id = "roadworks/" + (number % SITES + 1);
         var report = Mqtt5Publish.builder()
                 .topic("construction/" + id)
-                .payload(("{\"near\":\"" + site.nextStop() + "\"}").getBytes(StandardCharsets.UTF_8))
+                .payload(("{\"title\":\"Roadworks near " + site.nextStop() + "\"}").getBytes(StandardCharsets.UTF_8))
                 .userProperties()
                 .add(NAMES.entity(), id)
                 .add(NAMES.location(), site.location().toString())
