@@ -84,8 +84,8 @@ public final class Browser implements AutoCloseable {
     }
 
     /**
-     * Starts a browser with the screen of a reader of the documentation. The page is 1440 pixels wide, or as wide as the
-     * system property {@code browser.width} says, such as 390 for a phone.
+     * Starts a browser with the screen of a reader of the documentation. The page is 1440 pixels wide, or as wide as
+     * the system property {@code browser.width} says, such as 390 for a phone.
      */
     public static Browser ofReader() {
         Browser browser = new Browser();
