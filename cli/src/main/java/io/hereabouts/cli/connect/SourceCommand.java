@@ -105,7 +105,8 @@ public final class SourceCommand extends ConnectorCommand {
             names = "--id",
             paramLabel = "NAME",
             description = "name of the source; sources with the same name share the partitions and the offsets;"
-                    + " default: 'default'. With a broker's URL, it names the session, and the default is this"
+                    + " default: 'default', or group.id with --cluster."
+                    + " With a broker's URL, it names the session, and the default is this"
                     + " machine's host name. With a feed, it names the items, and the default comes from the URL")
     private @Nullable String id;
 
@@ -133,9 +134,12 @@ public final class SourceCommand extends ConnectorCommand {
         UserTopic input = userTopic("--from", topic, topics, "the source would read its own output");
         OtherCluster other = input.cluster();
         // A default name would make two installations divide the records of a shared cluster without noticing.
-        if (other != null && (other.group() == null || name != null)) {
-            throw new InputException("with --cluster, name the source's consumer group with group.id in that file,"
-                    + " and not with --id");
+        if (name == null) {
+            name = other == null ? "default" : other.group();
+        }
+        if (name == null) {
+            throw new InputException(
+                    "with --cluster, name the source's consumer group with --id, or with group.id in that file");
         }
         if (rate != null && rate < 1) {
             throw new InputException("--rate is " + rate + ", expected at least 1");
@@ -151,8 +155,7 @@ public final class SourceCommand extends ConnectorCommand {
         if (from != null && from.isAfter(Instant.now())) {
             throw new InputException("--since is " + from + ", expected a time in the past");
         }
-        return new KafkaSourceConfig(
-                name == null ? "default" : name, input, read, from, rate == null ? 0 : rate, replayed, registry());
+        return new KafkaSourceConfig(name, input, read, from, rate == null ? 0 : rate, replayed, registry());
     }
 
     @Override

@@ -87,7 +87,8 @@ class OtherClusterIT {
         EmbeddedStack stack = started.add(
                 EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry()));
         Path mapping = Files.writeString(directory.resolve("mapping.yaml"), "{entity: van/1, to: readings/kafka}");
-        ChildProcess source = start(PASSWORD, "source", "--from=readings", "--rate=100", "--mapping=" + mapping);
+        ChildProcess source =
+                start(PASSWORD, "source", "--from=readings", "--id=guests", "--rate=100", "--mapping=" + mapping);
         ChildProcess sink = start(PASSWORD, "sink", "--to=copies", "-t", "readings/#", "-p", stack.mqttPort());
         ChildProcess refused = start(WRONG_PASSWORD, "source", "--from=readings", "--mapping=" + mapping);
         String other = "the other Kafka cluster at " + company.address();
@@ -184,7 +185,7 @@ class OtherClusterIT {
                 login
                         + """
                         bootstrap.servers=%s
-                        group.id=guests
+                        group.id=overridden-by-id
                         session.timeout.ms=4000
                         heartbeat.interval.ms=500
                         max.request.size=140000

@@ -2,7 +2,6 @@ package io.hereabouts.connectors.source.kafka;
 
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
-import io.hereabouts.connectors.OtherCluster;
 import io.hereabouts.connectors.RegistryClient;
 import io.hereabouts.connectors.UserCluster;
 import io.hereabouts.connectors.source.KafkaPublications;
@@ -104,9 +103,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
             MeterRegistry metrics)
             throws InvalidSettingsException {
         String topic = config.topic().name();
-        String group = Optional.ofNullable(config.topic().cluster())
-                .map(OtherCluster::group)
-                .orElse(topics.sourceGroups(topic) + config.id());
+        String group = config.topic().cluster() == null ? topics.sourceGroups(topic) + config.id() : config.id();
         Map<String, Object> consumer = cluster.connection().committedConsumer("hereabouts-source");
         consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         // If a source is killed, its partitions are assigned to the other sources only after this timeout.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a source, which turns the records of a user's Kafka topic into publications.
  *
  * @param id the name of the source. Sources with the same id and the same Kafka topic form one consumer group. In
- *     another cluster, the group is that of the client properties instead.
+ *     another cluster, the id is the whole name of that group.
  * @param mapping the rules that convert a record to a publication, from {@link RowMapping#parseForRecords}
  * @param since the record timestamp at which to start. It is ignored if the group has already started at the same
  *     timestamp. If null, the source continues at the committed offsets, or at the beginning if there are none.
