@@ -86,7 +86,7 @@ class CommitsIT {
             List<String> keys = new ArrayList<>();
             await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(new String(record.key(), UTF_8)));
-                return partitions.stream().allMatch(each -> consumer.position(each) >= ends.get(each));
+                return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
             });
             return keys;
         }

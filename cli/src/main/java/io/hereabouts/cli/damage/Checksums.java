@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Properties;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -108,8 +108,8 @@ final class Checksums {
     }
 
     /** Returns the entries that Kafka's directory or one of its subdirectories has now, or had at the clean stop. */
-    SortedSet<Path> filesIn(Path parent) throws IOException {
-        SortedSet<Path> found = new TreeSet<>();
+    NavigableSet<Path> filesIn(Path parent) throws IOException {
+        NavigableSet<Path> found = new TreeSet<>();
         if (Files.isDirectory(parent)) {
             try (Stream<Path> existing = Files.list(parent)) {
                 existing.forEach(found::add);
@@ -129,7 +129,7 @@ final class Checksums {
     }
 
     /** Returns those of these files that are damaged or missing, and that Kafka can rebuild. */
-    List<Path> damagedAmong(SortedSet<Path> candidates) {
+    List<Path> damagedAmong(NavigableSet<Path> candidates) {
         return candidates.stream()
                 .filter(file -> isRebuildable(file) && !isIntact(file))
                 .toList();

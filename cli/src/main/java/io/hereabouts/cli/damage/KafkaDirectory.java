@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -57,7 +57,7 @@ public final class KafkaDirectory {
     private final List<TopicImage> topics = new ArrayList<>();
 
     /** The files that are missing or damaged, and that can be rebuilt. */
-    private final SortedSet<Path> damagedFiles = new TreeSet<>();
+    private final NavigableSet<Path> damagedFiles = new TreeSet<>();
 
     /** The content of those of the {@link #damagedFiles} that Kafka does not rebuild by itself. */
     private final Map<Path, String> replacements = new TreeMap<>();
@@ -194,7 +194,7 @@ public final class KafkaDirectory {
         if (partition.equals(directory)) {
             return;
         }
-        SortedSet<Path> files = checksums.filesIn(partition);
+        NavigableSet<Path> files = checksums.filesIn(partition);
         for (String suffix : List.of(".index", ".timeindex", ".txnindex", ".snapshot", "-checkpoint")) {
             for (Path file : files) {
                 if (file.toString().endsWith(suffix)) {
@@ -205,7 +205,7 @@ public final class KafkaDirectory {
     }
 
     private void inspect(Predicate<String> isLarge) throws IOException {
-        SortedSet<Path> files = checksums.filesIn(directory);
+        NavigableSet<Path> files = checksums.filesIn(directory);
         damagedFiles.addAll(checksums.damagedAmong(files));
         inspectMetadata(files);
         Map<TopicPartition, Long> flushed = recoveryPoints();
@@ -223,9 +223,9 @@ public final class KafkaDirectory {
         inspectIdentity();
     }
 
-    private void inspectMetadata(SortedSet<Path> files) throws IOException {
+    private void inspectMetadata(NavigableSet<Path> files) throws IOException {
         Path metadata = directory.resolve(MetadataLog.DIRECTORY);
-        SortedSet<Path> metadataFiles = checksums.filesIn(metadata);
+        NavigableSet<Path> metadataFiles = checksums.filesIn(metadata);
         boolean hasPartitions = files.stream()
                 .anyMatch(file -> !file.equals(metadata) && file.toString().matches(".*-\\d+"));
         // At a start, the controller appends to this log while the file .kafka_cleanshutdown still exists. So only

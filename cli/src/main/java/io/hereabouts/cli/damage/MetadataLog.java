@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -45,7 +45,7 @@ final class MetadataLog {
      * @param files the files of {@link #DIRECTORY}
      * @param mayBeTorn whether a crash may have interrupted the last write
      */
-    static Optional<MetadataLog> read(SortedSet<Path> files, boolean mayBeTorn) throws IOException {
+    static Optional<MetadataLog> read(NavigableSet<Path> files, boolean mayBeTorn) throws IOException {
         MetadataLog log = new MetadataLog();
         log.readNewestSnapshot(named(files, "\\d{20}-\\d{10}\\.checkpoint"));
         List<Path> segments = files.stream().filter(Checksums::isSegment).toList();
@@ -137,7 +137,7 @@ final class MetadataLog {
         return new SegmentFile(file, baseOffset, baseOffset + Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    private static List<Path> named(SortedSet<Path> files, String pattern) {
+    private static List<Path> named(NavigableSet<Path> files, String pattern) {
         return files.stream()
                 .filter(file -> file.getFileName().toString().matches(pattern))
                 .toList();

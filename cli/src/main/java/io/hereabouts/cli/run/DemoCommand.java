@@ -18,6 +18,7 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -196,7 +197,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         // Trying to bind would prove nothing on macOS, which binds 127.0.0.1 beside a server on all addresses.
         try (Socket probe = new Socket()) {
-            probe.connect(new InetSocketAddress("127.0.0.1", usual), PROBE_MILLIS);
+            probe.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), usual), PROBE_MILLIS);
         } catch (IOException nobodyListens) {
             return usual;
         }

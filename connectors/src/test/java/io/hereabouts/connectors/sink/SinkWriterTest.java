@@ -42,7 +42,7 @@ class SinkWriterTest {
                     0,
                     UserPropertyNames.DEFAULT,
                     TopicNaming.ONE_CLUSTER),
-            this::send,
+            (record, callback) -> sent.add(new Sent(record, callback)),
             this::send,
             "dead-letters",
             executor::add,

@@ -1056,7 +1056,7 @@ abstract class HistoryContract {
     void shouldNeverHaveAnItemOfAFeedAndTheItemThatReplacedIt() throws Exception {
         Partition log = new Partition();
         for (int poll = 0; poll < 3; poll++) {
-            Instant now = NOON.plusSeconds(20 * poll);
+            Instant now = NOON.plusSeconds(20L * poll);
             for (int n = 0; n < 10; n++) {
                 log.add(now, "scooter/" + (poll - 1) + "-" + n, fix(TrackerTopics.FORGET, now, 0, ""));
                 log.add(now, "scooter/" + poll + "-" + n, item(CHANGE, now.minusSeconds(15), "{}"));
@@ -1101,30 +1101,30 @@ abstract class HistoryContract {
     void shouldGiveAnItemOfAFeedTheValuesThatHadArrived(boolean isOneBatch) throws Exception {
         Instant own = day(-2);
         Publication removal = fix(TrackerTopics.FORGET, NOON, 0, "");
-        record Step(Publication publication, String... values) {}
-        List<Step> steps = List.of(
-                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
-                new Step(item(CHANGE, own, "{\"a\":1,\"b\":null}"), "{\"a\":1}"),
-                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
-                new Step(item(CHANGE, own, "{\"a\":2,\"b\":1}"), "{\"a\":2,\"b\":1}"),
-                new Step(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), "{\"a\":2,\"b\":1}"),
-                new Step(removal),
-                new Step(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), "{\"a\":3,\"b\":1}"),
-                new Step(item(CHANGE, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"),
-                new Step(removal),
-                new Step(item(REFRESH, own, "{\"a\":1,\"b\":1}"), "{\"a\":1,\"b\":1}"));
+        record Arrival(Publication publication, List<String> values) {}
+        List<Arrival> arrivals = List.of(
+                new Arrival(item(CHANGE, own, "{\"a\":1,\"b\":1}"), List.of("{\"a\":1,\"b\":1}")),
+                new Arrival(item(CHANGE, own, "{\"a\":1,\"b\":null}"), List.of("{\"a\":1}")),
+                new Arrival(item(CHANGE, own, "{\"a\":1,\"b\":1}"), List.of("{\"a\":1,\"b\":1}")),
+                new Arrival(item(CHANGE, own, "{\"a\":2,\"b\":1}"), List.of("{\"a\":2,\"b\":1}")),
+                new Arrival(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), List.of("{\"a\":2,\"b\":1}")),
+                new Arrival(removal, List.of()),
+                new Arrival(item(CHANGE, day(-3), "{\"a\":3,\"b\":1}"), List.of("{\"a\":3,\"b\":1}")),
+                new Arrival(item(CHANGE, own, "{\"a\":1,\"b\":1}"), List.of("{\"a\":1,\"b\":1}")),
+                new Arrival(removal, List.of()),
+                new Arrival(item(REFRESH, own, "{\"a\":1,\"b\":1}"), List.of("{\"a\":1,\"b\":1}")));
         Partition log = new Partition();
-        for (int i = 0; i < steps.size(); i++) {
-            log.add(minute(i), GARAGE, steps.get(i).publication());
-            if (!isOneBatch || i == steps.size() - 1) {
+        for (int i = 0; i < arrivals.size(); i++) {
+            log.add(minute(i), GARAGE, arrivals.get(i).publication());
+            if (!isOneBatch || i == arrivals.size() - 1) {
                 log.recordWith(FLEET);
             }
         }
 
-        for (int i = 0; i < steps.size(); i++) {
+        for (int i = 0; i < arrivals.size(); i++) {
             assertThat(valuesAt(minute(i)))
-                    .as("step " + i)
-                    .containsExactly(steps.get(i).values());
+                    .as("arrival " + i)
+                    .containsExactlyElementsOf(arrivals.get(i).values());
         }
         assertThat(payloads(GARAGE)).hasSize(4).endsWith("{\"a\":1,\"b\":1}");
     }
@@ -1177,34 +1177,34 @@ abstract class HistoryContract {
     void shouldGiveAnItemTheLevelOfItsPastStatesThroughRemovals(boolean isOneBatch) throws Exception {
         Publication removal = fix(TrackerTopics.FORGET, NOON, 0, "");
         Instant older = NOON.minus(Duration.ofHours(5));
-        record Step(Publication publication, Double... level) {}
-        List<Step> steps = List.of(
-                new Step(item(CHANGE, NOON, "4"), 4.0),
-                new Step(removal),
-                new Step(item(CHANGE, NOON, "4"), 4.0),
-                new Step(item(CHANGE, older, "3"), 4.0),
-                new Step(removal),
-                new Step(item(CHANGE, older, "3"), 3.0),
-                new Step(removal),
-                new Step(item(REFRESH, older, "3"), 3.0),
-                new Step(item(CHANGE, NOON, "4"), 4.0),
-                new Step(item(CHANGE, minute(9), "5"), 5.0),
-                new Step(removal));
+        record Arrival(Publication publication, List<Double> level) {}
+        List<Arrival> arrivals = List.of(
+                new Arrival(item(CHANGE, NOON, "4"), List.of(4.0)),
+                new Arrival(removal, List.of()),
+                new Arrival(item(CHANGE, NOON, "4"), List.of(4.0)),
+                new Arrival(item(CHANGE, older, "3"), List.of(4.0)),
+                new Arrival(removal, List.of()),
+                new Arrival(item(CHANGE, older, "3"), List.of(3.0)),
+                new Arrival(removal, List.of()),
+                new Arrival(item(REFRESH, older, "3"), List.of(3.0)),
+                new Arrival(item(CHANGE, NOON, "4"), List.of(4.0)),
+                new Arrival(item(CHANGE, minute(9), "5"), List.of(5.0)),
+                new Arrival(removal, List.of()));
         Partition log = new Partition();
-        for (int i = 0; i < steps.size(); i++) {
-            log.add(minute(i), GARAGE, steps.get(i).publication());
-            if (!isOneBatch || i == steps.size() - 1) {
+        for (int i = 0; i < arrivals.size(); i++) {
+            log.add(minute(i), GARAGE, arrivals.get(i).publication());
+            if (!isOneBatch || i == arrivals.size() - 1) {
                 log.recordWith(FLEET);
             }
         }
 
-        for (int i = 0; i < steps.size(); i++) {
-            Double[] level = steps.get(i).level();
-            assertThat(valuesAt(minute(i))).map(Double::valueOf).containsExactly(level);
+        for (int i = 0; i < arrivals.size(); i++) {
+            List<Double> level = arrivals.get(i).level();
+            assertThat(valuesAt(minute(i))).map(Double::valueOf).containsExactlyElementsOf(level);
             assertThat(levelOfAll(minute(i), minute(i + 1), null))
-                    .as("step " + i)
+                    .as("arrival " + i)
                     .extracting("mean")
-                    .containsExactly((Object[]) level);
+                    .containsExactlyElementsOf(level);
         }
         assertThat(levelOfAll(NOON, minute(60), null)).extracting("seconds").containsExactly(7 * 60.0);
         // The age of an item that has returned still counts from its own time.

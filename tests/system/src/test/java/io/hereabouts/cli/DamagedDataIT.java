@@ -2,6 +2,7 @@ package io.hereabouts.cli;
 
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -177,7 +178,9 @@ class DamagedDataIT {
         bytes[text(segment).indexOf(payload(0)) + 2] ^= 4;
         Files.write(segment, bytes);
 
-        assertThat(refusal()).contains(segment.getParent().getFileName() + "/", "'gps/0 van/0'", "hereabouts repair");
+        assertThat(refusal())
+                .contains(
+                        requireNonNull(segment.getParent()).getFileName() + "/", "'gps/0 van/0'", "hereabouts repair");
         Map<Path, Integer> before = contents();
         assertThat(repair("--dry-run").code()).isEqualTo(1);
         assertThat(contents()).isEqualTo(before);
@@ -236,7 +239,8 @@ class DamagedDataIT {
         } else if (kind.startsWith("kafka/")
                 && kind.endsWith("log")
                 && repair("--dry-run").code() != 0) {
-            assertThat(refusal()).contains(damaged.getParent().getFileName() + "/", "hereabouts repair");
+            assertThat(refusal())
+                    .contains(requireNonNull(damaged.getParent()).getFileName() + "/", "hereabouts repair");
             assertThat(repair().code()).isZero();
             try (ChildProcess up = Launcher.up(data).start()) {
                 assertHasDataOutside(damaged.getParent().getFileName().toString(), up);

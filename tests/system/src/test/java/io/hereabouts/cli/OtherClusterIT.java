@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a source and a sink whose Kafka topics are in a company's cluster with SASL, TLS and ACLs. The records travel
  * from its topic {@code readings} through Hereabouts to its topic {@code copies}.
  */
+@SuppressWarnings("NullAway.Init")
 class OtherClusterIT {
 
     private static final String PASSWORD = "the-guests-secret";

@@ -136,12 +136,13 @@ final class FeedAgreement {
     }
 
     private String describe(Item item) {
+        int silences = 0;
         return List.of(
                         item.lon(),
                         feed.hasOwnTimes() ? Agreement.timestamp(item.time()) : "",
                         item.fields(),
                         TownFeedModel.isLoaded(item) ? List.of("item-loaded", "item-reports-load") : List.of(),
-                        /* silent= */ 0)
+                        silences)
                 .toString();
     }
 

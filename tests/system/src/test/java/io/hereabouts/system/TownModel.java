@@ -201,7 +201,7 @@ final class TownModel {
     int leastChanges(Town.Alarm rule, String entity, List<Message> messages) {
         return changes(
                 rule, entity, messages, (message, next) -> next.map(each -> arrivals.get(each) - arrivals.get(message)
-                                >= Math.min(each.time() - message.time(), rule.seconds() + 1))
+                                >= Math.min((double) (each.time() - message.time()), rule.seconds() + 1))
                         .orElse(true));
     }
 

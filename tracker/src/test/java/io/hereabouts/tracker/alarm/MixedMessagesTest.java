@@ -183,7 +183,7 @@ class MixedMessagesTest {
         send(0, "rear", 4);
         tracker.pass(ofMinutes(30));
 
-        for (String minute : minutes.split(" ")) {
+        for (String minute : minutes.split(" ", -1)) {
             send(Math.abs(Integer.parseInt(minute)), "rear", minute.startsWith("-") ? 4 : 15);
         }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.webhook;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Properties;
@@ -19,7 +20,7 @@ final class ForwardProxy implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
 
     private final Properties before = (Properties) System.getProperties().clone();
-    private final Server server = new Server(new InetSocketAddress("127.0.0.1", 0));
+    private final Server server = new Server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
     ForwardProxy(String... schemes) {
         server.setHandler(new ConnectHandler(new ProxyHandler.Forward()) {

@@ -123,14 +123,14 @@ class PublishedItemsTest {
                 aggregates: {buses: {collection: d, max-age: 45}}
                 collections: {d: {topic: 'buses/#', geofences: {stages: [{categories: [site]}]}}}""");
 
-        assertThat(freshness.warnings(listing("{id: 1}"), Duration.ofSeconds(120)))
+        assertThat(freshness.warnings(listing("{id: 1}"), Duration.ofMinutes(2)))
                 .singleElement(STRING)
                 .contains("every 120 s", "silence.a.after of 120 s");
         FeedListing warnings = FeedListing.of(
                 RowMapping.parseForFeed("{each: payload, to: a, entity: a, geofence: 'CIRCLE (8 49, 100)'}"),
                 "[{\"id\": 1}]".getBytes(UTF_8),
                 now);
-        assertThat(freshness.warnings(warnings, Duration.ofSeconds(120))).isEmpty();
+        assertThat(freshness.warnings(warnings, Duration.ofMinutes(2))).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.hereabouts.connectors.source.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -182,7 +183,7 @@ class ReadyMappingsTest {
         String answer =
                 ("{'features': [{'properties': {" + one + "}}, {'properties': {" + other + "}}]}").replace('\'', '"');
 
-        String error = catchThrowable(() -> fit(answer)).getMessage();
+        String error = requireNonNull(catchThrowable(() -> fit(answer)).getMessage());
 
         assertThat(error).contains("unique in this answer: " + unique + ". Choose");
         RowMapping pasted = RowMapping.parseForFeed(error.split("for --mapping:\n", -1)[1]);

@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.source.feed;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -48,7 +49,7 @@ class VacatedAreasTest {
 
     @Test
     void shouldCoverTheWholeRingThatACircleLeavesAtTheAntimeridian() {
-        Area ring = Iterables.getOnlyElement(between("CIRCLE (180 0, 8000)", "CIRCLE (180 0, 5000)"));
+        Area ring = requireNonNull(Iterables.getOnlyElement(between("CIRCLE (180 0, 8000)", "CIRCLE (180 0, 5000)")));
 
         for (int azimuth = 0; azimuth < 360; azimuth++) {
             for (int metres : List.of(4_800, 5_001, 7_999)) {

@@ -2,7 +2,6 @@ package io.hereabouts.field.overlay.mft;
 
 import io.hereabouts.field.overlay.Entry;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * The estimated heap size of all queues of a broker. The body of a publication counts once, however many queues share
@@ -12,7 +11,7 @@ final class QueueMemory {
     /** The estimated heap size of a queued publication, without its body. */
     static final int ENTRY_BYTES = 100;
 
-    private final Map<Entry, Integer> queuesOfEntry = new IdentityHashMap<>();
+    private final IdentityHashMap<Entry, Integer> queuesOfEntry = new IdentityHashMap<>();
     private long bytes;
 
     void add(Entry publication) {
