@@ -353,6 +353,25 @@ class EntitiesFeedIT {
                 .isNull();
     }
 
+    @Test
+    void shouldMirrorAnEntityWithoutAGeometryAndDropItsMarker() throws Exception {
+        TopicCatalogue topics = topics("moving.");
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        PostgisConnection connection = PostgisConnection.of(database.url(), database.user(), database.password());
+        try (PostgisWorld world = PostgisWorld.open(connection, ResolutionLimits.DEFAULT)) {
+            for (var geometry : List.of(GeometryCodec.readWkt("LINESTRING (0 1, 2 1)"), PhysicalEntity.NO_GEOMETRY)) {
+                world.apply(ChangeSet.upsert(
+                        List.of(new PhysicalEntity(EntityId.of("ferry"), geometry, NAMED.categories()))));
+
+                assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
+                assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(0, 0));
+            }
+        }
+        EntityPoints markers = EntityPoints.markers("", new SharedBudget(1_000), changed -> {});
+        markers.load(kafka, topics, "markers").orElseThrow().close();
+        assertThat(markers.of("ferry")).isNull();
+    }
+
     private static InMemoryWorld scratch() {
         InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
         world.apply(ChangeSet.upsert(CITY));

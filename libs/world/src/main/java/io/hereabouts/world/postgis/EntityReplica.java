@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * point is a list of longitude and latitude. The list is empty for any other geometry, which has a marker instead: the
  * longitude and latitude of its {@link io.hereabouts.model.geometry.MarkerPoint}. The database cannot compute a marker,
  * so the replica also stores a digest of the geometry, by which the database recognizes that the marker is out of date.
- * The marker and the digest of a point are empty.
+ * The marker and the digest of a point are empty. For an entity without a geometry, the point is empty too.
  */
 public interface EntityReplica {
 

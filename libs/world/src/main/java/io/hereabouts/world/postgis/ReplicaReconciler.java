@@ -34,7 +34,7 @@ final class ReplicaReconciler implements EntityReplica.Records {
             + " (SELECT ST_AsBinary(geom) FROM hereabouts.entity WHERE id = e.id AND e.digest <> '')"
             + " FROM (SELECT id, categories, CASE WHEN GeometryType(geom) = 'POINT'"
             + " THEN ARRAY[ST_X(geom), ST_Y(geom)] ELSE '{}' END AS point,"
-            + " CASE WHEN GeometryType(geom) = 'POINT' THEN ''"
+            + " CASE WHEN GeometryType(geom) = 'POINT' OR ST_IsEmpty(geom) THEN ''"
             + " ELSE encode(substr(sha256(ST_AsBinary(geom, 'NDR')), 1, 9), 'base64') END AS digest"
             + " FROM hereabouts.entity) e FULL JOIN"
             + " (SELECT DISTINCT ON (id) id, categories, point, digest FROM pg_temp.copied"
