@@ -11,6 +11,7 @@ import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.TableSample;
 import java.time.Instant;
@@ -137,6 +138,7 @@ record Example(
     }
 
     boolean hasGeneratedClientId() {
-        return GENERATED_CLIENT.matcher(message().client()).matches();
+        String client = message().client();
+        return GENERATED_CLIENT.matcher(client).matches() || ConsoleClientIds.matches(client);
     }
 }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.testkit.data.PublishedData;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -166,6 +167,13 @@ class RuleGuessTest {
 
         assertThat(preview(guess).entity()).isEqualTo("tracker/van7");
         assertThat(guess.doubts()).singleElement().asString().contains("uses the client id");
+    }
+
+    @Test
+    void shouldNotUseTheClientIdOfAConsoleForAMessageThatWasPostedOverHttp() {
+        RuleGuess guess = only(message("tracker", ConsoleClientIds.random(), FIX));
+
+        assertThat(preview(guess).entity()).isEqualTo("tracker");
     }
 
     @Test
