@@ -263,6 +263,9 @@ public final class StateCommand implements Callable<Integer> {
         JsonNode totals = page.path("totals");
         List<String> lines = new ArrayList<>(count == 0 ? List.of() : table(rows));
         lines.add(Plural.entities(count) + "; " + timeliness(page));
+        if (count == 0 && inside != null) {
+            lines.add("if " + inside + " is in no geofence collection, use --within 'ENTITY (" + inside + ")' instead");
+        }
         if (totals.path("silent").asInt() > 0 || totals.path("alarmed").asInt() > 0) {
             lines.add(texts(totals, "of all entities: %s silent, %s with a raised alarm", "silent", "alarmed"));
         }

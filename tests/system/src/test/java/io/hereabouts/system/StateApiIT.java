@@ -242,6 +242,8 @@ class StateApiIT {
                         .readTree(command("--within", "ENTITY (depot/1)", "--filter", "payload.speed > 50", "--json"))
                         .findValuesAsText("id"))
                 .containsExactly("van/1 +%");
+        assertThat(command("--inside", "depot/1")).contains("van/2").doesNotContain("--within");
+        assertThat(command("--inside", "depot/1", "--prefix", "ship/")).contains("use --within 'ENTITY (depot/1)'");
         assertThatThrownBy(() -> command("--near", "13.4")).hasMessageStartingWith("near: ");
     }
 
