@@ -6,6 +6,7 @@ import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -119,6 +120,13 @@ public final class UserCluster implements AutoCloseable {
                         .map(other -> new Dependency(
                                 other.toString(), ping.dependency().problems())),
                 Stream.of(ping.topicDependency(topic.toString(), topic.name())));
+    }
+
+    /** Probes the {@link #dependencies} for a few seconds at most, and returns the first problem. */
+    public Optional<String> problem() {
+        return dependencies()
+                .flatMap(each -> each.problems().get().stream().map(cause -> each.name() + ": " + cause))
+                .findFirst();
     }
 
     @Override

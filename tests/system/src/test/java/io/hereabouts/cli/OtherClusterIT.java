@@ -140,6 +140,7 @@ class OtherClusterIT {
         assertThat(http(sink).get("/health/ready").body()
                         + http(source).get("/health/ready").body())
                 .doesNotContain(PASSWORD);
+        assertThat(http(source).get("/health/ready").statusCode()).isEqualTo(503);
         company.start();
         awaitOutput(other + " is back", source, sink);
         awaitOutput("Connected to " + other, lateSource, lateSink);

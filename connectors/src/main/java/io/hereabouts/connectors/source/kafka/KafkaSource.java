@@ -193,7 +193,12 @@ final class KafkaSource implements Connector, TopicFollower.Task {
     @Override
     public List<String> notReady() {
         List<String> outage = follower.notReady();
-        return outage.isEmpty() && !partitions.isAssigned() ? List.of("is joining consumer group " + group) : outage;
+        if (!outage.isEmpty()) {
+            return outage;
+        }
+        return partitions.isAssigned()
+                ? cluster.problem().stream().toList()
+                : List.of("is joining consumer group " + group);
     }
 
     @Override
