@@ -214,7 +214,10 @@ public final class Roaming implements SessionTransfer.Listener {
                         .cursor()
                         .getQueue()
                         .getOffset();
-                thread.execute(() -> replay(client, from));
+                thread.execute(() -> {
+                    group.left(client);
+                    replay(client, from, store.end());
+                });
             } else if (action instanceof Evict evict) {
                 sessions.evict(client, evict.to(), evict.resumed());
             } else if (action instanceof Offer offer) {
@@ -271,8 +274,8 @@ public final class Roaming implements SessionTransfer.Listener {
         };
     }
 
-    private void replay(String client, long from) {
-        group.left(client);
+    /** Replays the journal up to the offset at which the session has left. The overlay routes later publications. */
+    private void replay(String client, long from, long end) {
         List<JournalStore.Row> rows = store.read(from, REPLAY_BYTES);
         rows.stream()
                 .filter(row -> ParsedRow.of(row, config.names())
@@ -280,8 +283,9 @@ public final class Roaming implements SessionTransfer.Listener {
                                 && Set.of("", client).contains(each.relayed().getRecipient()))
                         .isPresent())
                 .forEach(row -> group.protocol.replay(client, journal.outgoing(row)));
-        if (!rows.isEmpty()) {
-            thread.execute(() -> replay(client, rows.get(rows.size() - 1).offset() + 1));
+        long next = rows.isEmpty() ? end : rows.get(rows.size() - 1).offset() + 1;
+        if (next < end) {
+            thread.execute(() -> replay(client, next, end));
         }
     }
 

@@ -168,8 +168,16 @@ public final class FieldJournal implements Journal {
      * @return false if the write failed
      */
     public boolean receive(RelayedPublication relayed) throws UndecodableException {
+        return receive(relayed, "");
+    }
+
+    /**
+     * Like {@link #receive(RelayedPublication)}, but only a copy with the same suffix is a duplicate. A session that
+     * moves to this edge for the second time can thus get the same publication again.
+     */
+    public boolean receive(RelayedPublication relayed, String idSuffix) throws UndecodableException {
         Publication publication = check(relayed);
-        String id = idOf(relayed, publication);
+        String id = idOf(relayed, publication, idSuffix);
         if (id.isEmpty()) {
             metrics.duplicate();
             return true;
@@ -181,8 +189,8 @@ public final class FieldJournal implements Journal {
      * Returns the id under which a publication is deduplicated, or an empty string if it is a duplicate. A retained
      * message that was {@linkplain #forgetRetained discarded} and is downloaded again does not count as a duplicate.
      */
-    private String idOf(RelayedPublication relayed, Publication publication) {
-        String id = UplinkProtocol.publicationId(relayed, publication) + relayed.getRecipient();
+    private String idOf(RelayedPublication relayed, Publication publication, String suffix) {
+        String id = UplinkProtocol.publicationId(relayed, publication) + relayed.getRecipient() + suffix;
         if (store.offsetOf(id).isEmpty()) {
             return id;
         }
@@ -262,7 +270,7 @@ public final class FieldJournal implements Journal {
         try {
             RelayedPublication relayed = Framing.decode(entry.body(), RelayedPublication.class);
             Publication publication = check(relayed);
-            String id = idOf(relayed, publication);
+            String id = idOf(relayed, publication, "");
             if (!id.isEmpty()) {
                 return store(entry, relayed, publication, id);
             }

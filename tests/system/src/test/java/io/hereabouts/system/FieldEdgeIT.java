@@ -738,6 +738,53 @@ class FieldEdgeIT {
         assertThat(retainedOn(c.port(), "speed")).containsExactly("{\"speed\":20}");
     }
 
+    @Test
+    void shouldKeepTheQueueOfAClientThatMovesBackAndForthInAnMftGroupWithoutAcknowledging() throws Exception {
+        String topic = stack.name("wavering");
+        int portA = Ports.free();
+        int portB = Ports.free();
+        FieldEdge a = stack.launch("wavering-a", overlay(portA, portB, "overlay.protocol=mft"));
+        FieldEdge b = stack.launch("wavering-b", overlay(portB, portA, "overlay.protocol=mft"));
+        MqttTestClient atA = stack.client(a.port(), "sensor-a");
+        MqttTestClient atB = stack.client(b.port(), "sensor-b");
+        MqttTestClient first =
+                stack.add(MqttTestClient.create(a.port(), "wavering")).startSession(HOUR);
+        first.subscribe(topic, QOS_1);
+        first.disconnect();
+        awaitRoute(atB, a, "wavering-ping");
+        publish(atA, topic, List.of("from a"));
+        publish(atB, topic, List.of("from b"));
+
+        List<FieldEdge> stops = List.of(b, a, b, a);
+        for (int i = 0; i < stops.size(); i++) {
+            awaitRoute(atA, b, "wavering-b" + i);
+            awaitRoute(atB, a, "wavering-a" + i);
+            MqttTestClient moved = stack.add(MqttTestClient.builder(stops.get(i).port(), "wavering")
+                    .manualAcknowledgement()
+                    .build());
+            assertThat(moved.resumeSession(HOUR)).isTrue();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(moved.payloads()).contains("from a", "from b"));
+        }
+    }
+
+    @Test
+    void shouldForwardWhatIsPublishedBeforeANewEdgeHasJoinedItsMftGroup() throws Exception {
+        String topic = stack.name("early");
+        int portA = Ports.free();
+        int portB = Ports.free();
+        OverlayLink link = stack.add(new OverlayLink(portA, portB));
+        link.cut();
+        FieldEdge a = stack.launch("early-a", overlay(portA, Ports.free(), "overlay.protocol=mft"));
+        MqttTestClient subscriber = stack.subscriber(a.port(), topic);
+        FieldEdge b = stack.launch("early-b", overlay(portB, link.portOfFirst(), "overlay.protocol=mft"));
+
+        stack.client(b.port(), "sensor").publish(topic, QOS_1, "early");
+        link.restore();
+
+        awaitPayloads(subscriber, "early");
+    }
+
     private static void awaitInAnyOrder(MqttTestClient client, List<String> expected) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(client.payloads()).containsExactlyInAnyOrderElementsOf(expected));

@@ -153,6 +153,10 @@ public final class Mft implements Protocol {
         route.filters.addAll(filters);
         boolean takesOver = route.attachment != SubscriberRoute.Attachment.HOST && route.stamp.t() > 0;
         route.stamp = Stamp.of(route.stamp.t() + (takesOver ? TAKEOVER_STEP : 1));
+        if (takesOver) {
+            // A subscriber that returns may have left before it read what this broker had delivered for it.
+            recent.removeIf(each -> each.subscriber.equals(subscriber));
+        }
         route.next = subscriber;
         route.attachment = SubscriberRoute.Attachment.HOST;
         // A SUB or UNS would give the newest stamp to a broker that still lacks earlier filters, as after a merge. That
