@@ -13,9 +13,13 @@ import org.flywaydb.core.api.FlywayException;
  * The status of a world model's database, which is read without changing the database.
  *
  * @param pending the number of schema migrations that the next resolver will apply when it starts
- * @param entity an arbitrary entity of the world model; empty if there is none, or if migrations are pending
+ * @param entity an entity of the world model, with a geometry if any has one; empty if there is none, or if migrations
+ *     are pending
  */
 public record PostgisStatus(int pending, Optional<PhysicalEntity> entity) {
+
+    private static final String AN_ENTITY = "(" + PostgisWorld.ENTITY
+            + " WHERE NOT ST_IsEmpty(geom) LIMIT 1) UNION ALL (" + PostgisWorld.ENTITY + " LIMIT 1) LIMIT 1";
 
     /**
      * Reads the status of a database.
@@ -37,7 +41,7 @@ public record PostgisStatus(int pending, Optional<PhysicalEntity> entity) {
             throws WorldUnavailableException, StatementTimeoutException, UnresolvableException {
         try (Transactions transactions = Transactions.opened(target, Duration.ZERO)) {
             return transactions.read(connection -> {
-                try (PreparedStatement statement = connection.prepareStatement(PostgisWorld.ENTITY + " LIMIT 1");
+                try (PreparedStatement statement = connection.prepareStatement(AN_ENTITY);
                         ResultSet row = statement.executeQuery()) {
                     return row.next() ? Optional.of(PostgisWorld.entity(row)) : Optional.empty();
                 }
