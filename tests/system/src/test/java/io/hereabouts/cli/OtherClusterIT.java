@@ -196,6 +196,9 @@ class OtherClusterIT {
         }
         awaitOutput("Lost Kafka topic readings of " + other + ": the topic does not exist", newSource);
         awaitOutput("Lost Kafka topic copies of " + other + ": the topic does not exist", newSink);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(http(newSource).get("/health/ready").body()).contains("the topic does not exist"));
         assertThat(connectors)
                 .allSatisfy(connector -> assertThat(connector.output()).doesNotContain(PASSWORD, WRONG_PASSWORD));
     }
