@@ -172,8 +172,11 @@ public final class FieldJournal implements Journal {
     }
 
     /**
-     * Like {@link #receive(RelayedPublication)}, but only a copy with the same suffix is a duplicate. A session that
-     * moves to this edge for the second time can thus get the same publication again.
+     * Appends a publication that this edge need not upload. The publication is a duplicate only if its id, its
+     * recipient and the suffix all match an earlier entry.
+     *
+     * @param idSuffix identifies one arrival of a session, so that a session that returns gets the publication again
+     * @return false if the write failed
      */
     public boolean receive(RelayedPublication relayed, String idSuffix) throws UndecodableException {
         Publication publication = check(relayed);
