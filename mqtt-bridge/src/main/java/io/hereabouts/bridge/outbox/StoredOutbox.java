@@ -9,13 +9,13 @@ import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,26 +89,15 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
     /**
      * Encodes an outbox for a session that moves between field edges, where the offsets of queued copies are not valid.
      *
-     * <p>Instead of the queued copies, the result contains the offset of the first copy that the client may not have
-     * received, and the watermarks with which the outbox was restored. The QoS 2 copies in flight are listed as
+     * <p>Instead of the queued copies, the result contains the offset from which the session must resume. That is the
+     * lowest offset of a copy that the client may not have received, or the session's position if that is lower. The
+     * result also contains the watermarks with which the outbox was restored. The QoS 2 copies in flight are listed as
      * received, so that the next edge releases their packet ids. Retained messages and copies of shared subscriptions
      * are omitted.
      */
     public static StoredQueue toResume(Outbox outbox, LogPosition consumed) {
-        CopyQueue waiting = outbox.waiting;
         LogPosition position = outbox.progress.position(consumed);
-        long offset = Stream.of(
-                        outbox.window.copies().stream(),
-                        waiting.front().stream(),
-                        waiting.pages().stream().flatMap(page -> page.copies(outbox.client).stream()),
-                        waiting.back().stream())
-                .map(copies -> copies.filter(
-                                copy -> copy.state != Copy.State.RECEIVED && copy.recipient.isReproducible())
-                        .findFirst())
-                .flatMap(Optional::stream)
-                .mapToLong(copy -> copy.ref.offset())
-                .findFirst()
-                .orElse(position.offset());
+        long offset = lowestUnreceived(outbox, position.offset());
         List<Copy> exchanges = outbox.window.copies().stream()
                 .filter(copy -> copy.recipient.qos() == 2)
                 .toList();
@@ -128,6 +117,29 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 outbox.losses.count(),
                 outbox.upgradesQos,
                 List.of());
+    }
+
+    /**
+     * Returns the lowest offset of the copies that the client may not have received, but at most {@code limit}. The
+     * queue can be out of order, because {@link DeliveryDispatcher#dispatchTo} does not wait for a catch-up.
+     */
+    private static long lowestUnreceived(Outbox outbox, long limit) {
+        long lowest = lowestUnreceived(outbox.window.copies(), limit);
+        lowest = lowestUnreceived(outbox.waiting.front(), lowest);
+        for (CopyPage page : outbox.waiting.pages()) {
+            // Decoding is slow, so a page is skipped unless it has a lower offset.
+            if (Collections.min(page.needs().values()) < lowest) {
+                lowest = lowestUnreceived(page.copies(outbox.client), lowest);
+            }
+        }
+        return lowestUnreceived(outbox.waiting.back(), lowest);
+    }
+
+    private static long lowestUnreceived(Collection<Copy> copies, long limit) {
+        return copies.stream()
+                .filter(copy -> copy.state != Copy.State.RECEIVED && copy.recipient.isReproducible())
+                .mapToLong(copy -> copy.ref.offset())
+                .reduce(limit, Math::min);
     }
 
     /** Returns an empty stored queue that resumes at this offset of the edge's deliveries. */

@@ -21,8 +21,11 @@ import io.hereabouts.schemas.subscription.Constraint;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how an outbox is stored and restored, together with {@link CopyQueue} and {@link CopyPage}. */
 class StoredOutboxTest {
@@ -66,6 +69,35 @@ class StoredOutboxTest {
         assertThat(page.needs()).isEqualTo(Map.of("d", 800L, "r", 4L));
     }
 
+    /** The overtaken copy is in the front of the queue, in its back, or in a page. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "600, 0", "2000, 2000"})
+    void shouldResumeAtTheLowestOffsetIfLaterCopiesHaveOvertakenIt(int ahead, int behind) {
+        LongStream.range(100, 100 + ahead).forEach(offset -> queue(outbox, offset));
+        queue(outbox, 7);
+        LongStream.range(5_000, 5_000 + behind).forEach(offset -> queue(outbox, offset));
+
+        assertThat(resumeOffset(outbox)).isEqualTo(7);
+    }
+
+    @Test
+    void shouldResumeAtTheCatchUpOffsetIfALaterCopyIsQueued() {
+        Outbox catchingUp = edge.outboxes().newOutbox("c", new SessionProgress(EDGE, 7, new Watermarks()));
+        queue(catchingUp, 100);
+
+        assertThat(resumeOffset(catchingUp)).isEqualTo(7);
+    }
+
+    private void queue(Outbox target, long offset) {
+        target.waiting.add(new Copy(
+                new RecordRef(edge.log.of(EDGE), offset, 0, Long.MAX_VALUE, 1), OutboxFixture.recipient("c", 1), 0));
+    }
+
+    private static long resumeOffset(Outbox target) {
+        return StoredOutbox.toResume(target, new LogPosition(EDGE, 10_000, new Watermarks()))
+                .getOffset();
+    }
+
     @Test
     void shouldStayFirstInFirstOutWhateverIsStoredAndRestoredInBetween() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
@@ -74,10 +106,7 @@ class StoredOutboxTest {
         long removed = 0;
         for (int round = 0; round < 100; round++) {
             for (int n = random.nextInt(1_500); n > 0; n--) {
-                present.waiting.add(new Copy(
-                        new RecordRef(edge.log.of(EDGE), added++, 0, Long.MAX_VALUE, 1),
-                        OutboxFixture.recipient("c", 1),
-                        0));
+                queue(present, added++);
             }
             if (random.nextBoolean()) {
                 present = store(present, true).restore("c", null, edge.outboxes());
