@@ -6,6 +6,7 @@ import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +29,21 @@ public final class UserCluster implements AutoCloseable {
 
     private final KafkaConnection connection;
     private final TopicNaming naming;
-    private final UserTopic topic;
     private final KafkaPing ping;
+
+    /** Created once, because the topic's dependency remembers Kafka's last answer. */
+    private final List<Dependency> dependencies;
 
     private UserCluster(KafkaConnection connection, TopicNaming naming, UserTopic topic) {
         this.connection = connection;
         this.naming = naming;
-        this.topic = topic;
         this.ping = new KafkaPing(connection, "hereabouts-user-topic");
+        this.dependencies = Stream.concat(
+                        Stream.ofNullable(topic.cluster())
+                                .map(other -> new Dependency(
+                                        other.toString(), ping.dependency().problems())),
+                        Stream.of(ping.topicDependency(topic.toString(), topic.name())))
+                .toList();
     }
 
     /**
@@ -115,11 +123,7 @@ public final class UserCluster implements AutoCloseable {
      * checks its own cluster.
      */
     public Stream<Dependency> dependencies() {
-        return Stream.concat(
-                Stream.ofNullable(topic.cluster())
-                        .map(other -> new Dependency(
-                                other.toString(), ping.dependency().problems())),
-                Stream.of(ping.topicDependency(topic.toString(), topic.name())));
+        return dependencies.stream();
     }
 
     /** Probes the {@link #dependencies} for a few seconds at most, and returns the first problem. */
