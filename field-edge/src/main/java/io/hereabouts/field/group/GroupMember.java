@@ -62,14 +62,6 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
      */
     private static final long ABSENCE_MILLIS = 10_000;
 
-    /**
-     * The time after its start in which an edge with {@code mft} joins the tree and learns the group's subscriptions.
-     * It holds its publications back meanwhile, up to {@link #MAX_HELD_BYTES}, because they would find no route.
-     */
-    private static final long JOIN_MILLIS = 5_000;
-
-    private static final long MAX_HELD_BYTES = 16L << 20;
-
     final Protocol protocol;
     private final boolean replicates;
     private final JournalThread thread;
@@ -94,8 +86,6 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     private boolean started;
     private long announcedChanges = -1;
     private long refreshAt;
-    private long holdUntil = Long.MIN_VALUE;
-    private long bytesSinceStart;
 
     /**
      * Creates the configured protocol and opens the overlay port. Received messages are ignored until {@link #start}.
@@ -149,14 +139,10 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
 
     public void start() {
         started = true;
-        if (!replicates) {
-            holdUntil = MONOTONIC.millis() + JOIN_MILLIS;
-        }
         tick();
         journal.onAppend(entry -> {
             if (journal.isOwn(entry.run())) {
                 appended.add(entry);
-                bytesSinceStart += entry.body().length;
             }
         });
         thread.every(EdgeLoop.TICK, this::tick);
@@ -189,12 +175,6 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
                                     .collect(Collectors.toCollection(LinkedHashSet::new))
                             : edgeFilters.toSet());
         }
-        if (MONOTONIC.millis() >= holdUntil || bytesSinceStart > MAX_HELD_BYTES) {
-            distributeAppended();
-        }
-    }
-
-    private void distributeAppended() {
         List<Entry> entries = List.copyOf(appended);
         appended.clear();
         entries.forEach(protocol::appended);
@@ -205,8 +185,6 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
      * on, so {@link #deliver} must append older publications again for it.
      */
     void arrived(String client) {
-        // Publications that are held back must still go to the session's old edge, which replays them.
-        distributeAppended();
         arrivals.put(client, store.end());
     }
 

@@ -768,23 +768,6 @@ class FieldEdgeIT {
         }
     }
 
-    @Test
-    void shouldForwardWhatIsPublishedBeforeANewEdgeHasJoinedItsMftGroup() throws Exception {
-        String topic = stack.name("early");
-        int portA = Ports.free();
-        int portB = Ports.free();
-        OverlayLink link = stack.add(new OverlayLink(portA, portB));
-        link.cut();
-        FieldEdge a = stack.launch("early-a", overlay(portA, Ports.free(), "overlay.protocol=mft"));
-        MqttTestClient subscriber = stack.subscriber(a.port(), topic);
-        FieldEdge b = stack.launch("early-b", overlay(portB, link.portOfFirst(), "overlay.protocol=mft"));
-
-        stack.client(b.port(), "sensor").publish(topic, QOS_1, "early");
-        link.restore();
-
-        awaitPayloads(subscriber, "early");
-    }
-
     private static void awaitInAnyOrder(MqttTestClient client, List<String> expected) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(client.payloads()).containsExactlyInAnyOrderElementsOf(expected));

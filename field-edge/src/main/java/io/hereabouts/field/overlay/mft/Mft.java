@@ -51,8 +51,10 @@ public final class Mft implements Protocol {
      * The key by which a publication is deduplicated.
      *
      * @param subscriber the local subscriber that received the publication; empty for the step of forwarding it
+     * @param takeovers the subscriber's {@link SubscriberRoute#takeovers}; 0 for the step of forwarding. A subscriber
+     *     that returns gets a publication again, because it may have left before it read the first copy.
      */
-    private record Id(String subscriber, int run, long counter) {}
+    private record Id(String subscriber, int takeovers, int run, long counter) {}
 
     /** The key of a PUB that this broker has sent to a peer. */
     private record SentPub(String peer, int run, long counter) {
@@ -68,6 +70,7 @@ public final class Mft implements Protocol {
     private final SpanningTree tree;
     private final Map<String, SubscriberRoute> routes = new LinkedHashMap<>();
     private final QueueMemory memory = new QueueMemory();
+    private final EarlyPublications early = new EarlyPublications();
 
     /**
      * The publications that were recently forwarded or delivered. The set prevents duplicate deliveries, and routing
@@ -114,6 +117,7 @@ public final class Mft implements Protocol {
     @Override
     public void tick(long now) {
         tree.tick(now);
+        early.tick(now);
         if (now >= refreshAt) {
             refreshAt = now + REFRESH_MILLIS;
             for (SubscriberRoute route : routes.values()) {
@@ -154,8 +158,7 @@ public final class Mft implements Protocol {
         boolean takesOver = route.attachment != SubscriberRoute.Attachment.HOST && route.stamp.t() > 0;
         route.stamp = Stamp.of(route.stamp.t() + (takesOver ? TAKEOVER_STEP : 1));
         if (takesOver) {
-            // A subscriber that returns may have left before it read what this broker had delivered for it.
-            recent.removeIf(each -> each.subscriber.equals(subscriber));
+            route.takeovers++;
         }
         route.next = subscriber;
         route.attachment = SubscriberRoute.Attachment.HOST;
@@ -263,6 +266,7 @@ public final class Mft implements Protocol {
             return;
         }
         Set<Filter> before = new HashSet<>(route.filters);
+        boolean wasUnknown = route.stamp.t() == 0;
         boolean wasHere = route.attachment == SubscriberRoute.Attachment.HOST;
         boolean onlyMoved = stamp.t() == route.stamp.t() && stamp.moves() > route.stamp.moves();
         String former = route.next;
@@ -275,6 +279,9 @@ public final class Mft implements Protocol {
             (tree.isNeighbor(former) ? Optional.of(former) : tree.parent())
                     .filter(hop -> !hop.equals(from))
                     .ifPresent(hop -> network.send(hop, further));
+        }
+        if (wasUnknown) {
+            early.forEach(publication -> enqueueIfAccepted(route, publication));
         }
         flush(route);
         if (wasHere || !before.equals(route.filters)) {
@@ -371,12 +378,13 @@ public final class Mft implements Protocol {
     @Override
     public void appended(Entry entry) {
         if (Entry.mustBeUploaded(entry.run())) {
+            early.add(entry);
             forward(entry, id);
         }
     }
 
     private void forward(Entry publication, String from) {
-        if (!isFirst("", publication)) {
+        if (!isFirst("", /* takeovers= */ 0, publication)) {
             return;
         }
         Map<String, List<String>> subscribersByHop = new LinkedHashMap<>();
@@ -409,8 +417,12 @@ public final class Mft implements Protocol {
     @Override
     public void replay(String subscriber, Entry publication) {
         SubscriberRoute route = route(subscriber);
-        accepting(List.of(route), publication).forEach(each -> each.enqueue(publication));
+        enqueueIfAccepted(route, publication);
         flush(route);
+    }
+
+    private void enqueueIfAccepted(SubscriberRoute route, Entry publication) {
+        accepting(List.of(route), publication).forEach(each -> each.enqueue(publication));
     }
 
     private List<SubscriberRoute> accepting(List<SubscriberRoute> candidates, Entry publication) {
@@ -421,16 +433,16 @@ public final class Mft implements Protocol {
     }
 
     private void deliver(SubscriberRoute route, Entry publication, boolean replayed) {
-        if (isFirst(route.subscriber, publication)) {
+        if (isFirst(route.subscriber, route.takeovers, publication)) {
             host.deliver(route.subscriber, publication, replayed);
         }
     }
 
-    private boolean isFirst(String subscriber, Entry publication) {
+    private boolean isFirst(String subscriber, int takeovers, Entry publication) {
         if (recent.size() > MAX_RECENT) {
             recent.remove(recent.iterator().next());
         }
-        return recent.add(new Id(subscriber, publication.run(), publication.counter()));
+        return recent.add(new Id(subscriber, takeovers, publication.run(), publication.counter()));
     }
 
     private void flush(SubscriberRoute changed) {

@@ -40,6 +40,10 @@ final class SubscriberRoute {
     String next;
 
     Attachment attachment = Attachment.NONE;
+
+    /** The number of times that the host has taken the subscriber over from another broker. */
+    int takeovers;
+
     private final NavigableSet<Entry> queue = new TreeSet<>(ORDER);
 
     /** The same publications in the order of their arrival, which the counters of different runs do not tell. */

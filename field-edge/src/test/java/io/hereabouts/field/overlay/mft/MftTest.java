@@ -115,6 +115,74 @@ class MftTest {
     }
 
     @Test
+    void shouldSendEarlyPublicationsAfterJoining() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        group.link("b1", "b2");
+        broker(group, "b1").subscribe("s", Set.of(Filter.of("t", "")));
+        group.run(20_000);
+
+        Entry early = group.add("b3").publish("t");
+        group.node("b3").publish("other");
+        group.run(3_000);
+        group.link("b2", "b3");
+        group.run(3_000);
+        Entry later = group.node("b3").publish("t");
+        group.settle();
+
+        assertThat(group.node("b1").delivered).containsExactly(Map.entry("s", early), Map.entry("s", later));
+    }
+
+    @Test
+    void shouldDiscardEarlyPublicationsAfterTenSeconds() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        group.link("b1", "b2");
+        group.node("b2").publish("t");
+        group.run(10_000);
+        group.node("b2").publish("t");
+
+        broker(group, "b1").subscribe("s", Set.of(ALL));
+        group.run(3_000);
+
+        assertThat(group.node("b1").delivered).isEmpty();
+    }
+
+    @Test
+    void shouldStopKeepingEarlyPublicationsAt16Mebibytes() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        broker(group, "b1").subscribe("s", Set.of(ALL));
+        for (int i = 0; i < 20; i++) {
+            group.node("b2").publish("t", "x".repeat(1 << 20));
+        }
+
+        group.link("b1", "b2");
+        group.run(5_000);
+        group.settle();
+
+        assertThat(group.node("b1").delivered).hasSize(16);
+    }
+
+    @Test
+    void shouldDeliverAReplayAgainOnlyToASubscriberThatHasReturned() {
+        SimulatedGroup group = group(1, "b1", "b2");
+        group.link("b1", "b2");
+        broker(group, "b1").subscribe("s", Set.of(ALL));
+        group.run(20_000);
+        Entry published = group.node("b2").publish("t");
+        broker(group, "b2").replay("s", published);
+        group.settle();
+        assertThat(group.node("b1").delivered).hasSize(1);
+
+        broker(group, "b2").subscribe("s", Set.of(ALL));
+        group.settle();
+        broker(group, "b1").subscribe("s", Set.of(ALL));
+        group.settle();
+        broker(group, "b2").replay("s", published);
+        group.settle();
+
+        assertThat(group.node("b1").delivered).containsExactly(Map.entry("s", published), Map.entry("s", published));
+    }
+
+    @Test
     void shouldForwardQueueAndReplayOnlyForSubscribersThatAcceptTheContent() {
         SimulatedGroup group = group(1, "b1", "b2", "b3");
         group.link("b2", "b1", "b3");
