@@ -359,6 +359,7 @@ public final class Roaming implements SessionTransfer.Listener {
     private Local local(String client) {
         return new Local(
                 sessions.isMoving(client),
+                sessions.isEvicted(client),
                 sessions.export(client).map(this::announcement).orElse(null));
     }
 

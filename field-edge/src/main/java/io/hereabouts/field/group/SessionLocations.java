@@ -70,9 +70,10 @@ final class SessionLocations {
      * What the broker of this edge has of a client id.
      *
      * @param isMoving whether the broker is acquiring or releasing the client id
+     * @param isEvicted whether the broker has begun to remove the session, because of an {@link Evict}
      * @param session the persistent session, as it would be announced now; null if there is none
      */
-    record Local(boolean isMoving, @Nullable Announcement session) {
+    record Local(boolean isMoving, boolean isEvicted, @Nullable Announcement session) {
         boolean isConnected() {
             return session != null && session.header().connected();
         }
@@ -203,7 +204,9 @@ final class SessionLocations {
         boolean awaitsConnack = state instanceof Offered
                 || state instanceof Arriving
                 || (state instanceof Unannounced && local.isMoving);
-        boolean isConnectedHere = local.isConnected() || awaitsConnack;
+        // An evicted session looks connected until its connection has ended. Claiming the session back would lose it,
+        // because the eviction deletes the local copy.
+        boolean isConnectedHere = (local.isConnected() && !local.isEvicted) || awaitsConnack;
         boolean isConnectedThere = session != null && session.header().connected();
         if (namesThisEdge || (isConnectedHere && !isConnectedThere)) {
             return correct(client, local, now);

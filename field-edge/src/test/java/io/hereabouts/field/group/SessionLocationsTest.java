@@ -20,8 +20,9 @@ class SessionLocationsTest {
     private static final String CLIENT = "walker";
     private static final EdgeId HERE = EdgeId.of("bus");
     private static final EdgeId THERE = EdgeId.of("tram");
-    private static final Local NOTHING = new Local(false, null);
-    private static final Local MOVING = new Local(true, null);
+    private static final Local NOTHING = new Local(false, false, null);
+    private static final Local MOVING = new Local(true, false, null);
+    private static final Local CONNECTED = new Local(false, false, session(HERE, true));
     private static final Connect RESUME = new Connect("anna", false, 60);
 
     private final SessionLocations locations = new SessionLocations(HERE, /* replicates= */ true);
@@ -77,10 +78,28 @@ class SessionLocationsTest {
 
     @Test
     void shouldEndAnOfflineSessionThatHasEndedElsewhereButNotAConnectedOne() {
-        assertThat(locations.heard(CLIENT, null, new Local(false, session(HERE, true)), 0))
-                .endsWith(new Announce(session(HERE, true)));
-        assertThat(locations.heard(CLIENT, null, new Local(false, session(HERE, false)), 0))
+        assertThat(locations.heard(CLIENT, null, CONNECTED, 0)).endsWith(new Announce(session(HERE, true)));
+        assertThat(locations.heard(CLIENT, null, new Local(false, false, session(HERE, false)), 0))
                 .containsExactly(new Evict(HERE, false));
+    }
+
+    @Test
+    void shouldNotClaimAnEvictedSessionBackWhileItsConnectionCloses() {
+        Local closing = new Local(false, /* isEvicted= */ true, session(HERE, true));
+        locations.heard(CLIENT, session(THERE, true), CONNECTED, 0);
+
+        assertThat(locations.heard(CLIENT, session(THERE, false), closing, 0))
+                .noneMatch(Announce.class::isInstance)
+                .endsWith(new Evict(THERE, true));
+        assertThat(locations.changed(CLIENT, NOTHING, 0)).isEmpty();
+    }
+
+    @Test
+    void shouldClaimASessionThatWasStoredOnlyAfterItsEviction() {
+        locations.heard(CLIENT, session(THERE, true), MOVING, 0);
+
+        assertThat(locations.heard(CLIENT, session(THERE, false), CONNECTED, 0))
+                .endsWith(new Announce(session(HERE, true)));
     }
 
     @Test

@@ -205,7 +205,8 @@ final class SimulatedFieldEdge implements Protocol.Host {
 
     private Local local() {
         Header header = Header.of(id, null, "", EXPIRY_SECONDS, connection != Connection.NONE);
-        return new Local(isMoving, session == null ? null : new Announcement(header, SUBSCRIPTIONS));
+        return new Local(
+                isMoving, /* isEvicted= */ false, session == null ? null : new Announcement(header, SUBSCRIPTIONS));
     }
 
     private void changed() {

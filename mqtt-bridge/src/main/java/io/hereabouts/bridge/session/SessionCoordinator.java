@@ -95,6 +95,11 @@ final class SessionCoordinator implements OwnClaim.Driver {
                 .ifPresent(before -> close(before, false, before.request().expirySeconds()));
         if (draining) {
             refuseWhileDraining(connection);
+        } else if (transfer.isStoringEviction(client)) {
+            connection.refuse(
+                    "session_unavailable",
+                    ReasonCode.SERVER_UNAVAILABLE,
+                    "the edge is still removing the client's previous session, try again");
         } else {
             transfer.connecting(connection.request());
             connects.add(connection);

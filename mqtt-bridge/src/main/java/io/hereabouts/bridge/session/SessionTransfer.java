@@ -14,7 +14,9 @@ import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,10 @@ public final class SessionTransfer {
     }
 
     private final List<Listener> listeners = new ArrayList<>();
+
+    /** The number of evictions that have not been stored yet, by client id. */
+    private final Map<String, Integer> evictions = new HashMap<>();
+
     private final StoredSessions registry;
     private final OwnClaims claims;
     private final SessionWriter writer;
@@ -155,7 +161,8 @@ public final class SessionTransfer {
     }
 
     /**
-     * Disconnects a client that has connected to another edge, and removes its session here.
+     * Disconnects a client that has connected to another edge, and removes its session here. Until that is stored, this
+     * edge refuses the client with reason code 0x88.
      *
      * @param resumed whether the session continues at the other edge
      */
@@ -167,9 +174,26 @@ public final class SessionTransfer {
         }
         ids.add(TAKEN);
         put(client, TAKEN, SessionKey.CLAIM, Framing.encode(new SessionClaim(to.value(), null, !resumed, null)));
-        writer.afterCommit(() -> ids.stream()
-                .flatMap(id -> registry.find(client, id).stream())
-                .forEach(claim -> claim.keys().forEach(writer::delete)));
+        evictions.merge(client, 1, Integer::sum);
+        writer.afterCommit(() -> {
+            ids.stream().flatMap(id -> registry.find(client, id).stream()).forEach(claim -> claim.keys()
+                    .forEach(writer::delete));
+            evictions.computeIfPresent(client, (same, count) -> count == 1 ? null : count - 1);
+        });
+    }
+
+    /**
+     * Returns whether an eviction of the client has yet to be stored. The edge must refuse a CONNECT until then.
+     * Otherwise the CONNECT would take the session back from the other edge, and the eviction would delete the only
+     * copy.
+     */
+    boolean isStoringEviction(String client) {
+        return evictions.containsKey(client);
+    }
+
+    /** Returns whether {@link #evict} has begun to remove the client's session, and its records still exist. */
+    public boolean isEvicted(String client) {
+        return isStoringEviction(client) || registry.find(client, TAKEN).isPresent();
     }
 
     private void put(String client, String claim, String part, byte[] value) {

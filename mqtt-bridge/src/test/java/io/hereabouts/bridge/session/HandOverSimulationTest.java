@@ -733,6 +733,36 @@ class HandOverSimulationTest {
     }
 
     @Test
+    void shouldRefuseAConnectUntilTheEvictionIsStored() {
+        start(1);
+        SimulatedEdge edge = edges.get(0);
+        SimulatedClient client = new SimulatedClient("walker", kafka, random);
+        clients.add(client);
+        client.connect(edge);
+        runUntil(client::isOnline);
+        List<String> connecting = new ArrayList<>();
+        edge.sessions.transfer.addListener(new SessionTransfer.Listener() {
+            @Override
+            public void connecting(ClientConnection.Request request) {
+                connecting.add(request.client());
+            }
+
+            @Override
+            public void changed(String id) {}
+        });
+
+        edge.loop.add(() -> edge.sessions.transfer.evict(client.id, EdgeId.of("tram"), /* resumed= */ true));
+        client.connect(edge);
+        runUntil(() -> client.connection == null);
+        assertThat(connecting).isEmpty();
+
+        runUntil(() -> !edge.sessions.transfer.isEvicted(client.id));
+        client.connect(edge);
+        runUntil(client::isOnline);
+        assertThat(connecting).containsExactly(client.id);
+    }
+
+    @Test
     void shouldParkABroadcastOnceAndDeliverItAsLongAsKafkaHasIt() {
         startParking(1);
         for (String id : List.of("a", "b", "c")) {

@@ -349,7 +349,7 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
 
     /**
      * The next owner restores a session as soon as it reads a released cursor, so it would miss any later record. That
-     * does not matter if the next owner has already deleted the claim.
+     * does not matter if the next owner has already deleted the claim, or is a field edge, which has its own store.
      */
     private void assertReleasedCursorsComeLast(List<SessionLog.Entry> commit) {
         Set<SessionKey> released = new HashSet<>();
@@ -357,7 +357,9 @@ final class SimulatedEdge implements SessionStore, DeliveryLog, Interests.Reques
             SessionKey key = entry.key();
             var cursor = new SessionKey(key.client(), key.claim(), SessionKey.CURSOR);
             assertThat(released).as("released before %s", key).doesNotContain(cursor);
-            if (key.equals(cursor) && isReleased(entry.value()) && hasClaim(key)) {
+            boolean isEvicted =
+                    peers.registry().find(key.client(), SessionTransfer.TAKEN).isPresent();
+            if (key.equals(cursor) && isReleased(entry.value()) && hasClaim(key) && !isEvicted) {
                 released.add(cursor);
             }
         }
