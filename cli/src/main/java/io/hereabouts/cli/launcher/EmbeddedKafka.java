@@ -5,8 +5,6 @@ import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,20 +72,19 @@ public final class EmbeddedKafka implements AutoCloseable {
      */
     public static EmbeddedKafka launch(Path data, int port, Consumer<Properties> customize)
             throws IOException, InterruptedException {
-        int brokerPort = port == 0 ? freePort() : requireFree(port);
-        int controllerPort = freePort();
+        KafkaPorts ports = KafkaPorts.choose(port, ThreadLocalRandom.current());
         PrivateFiles.restrict(Files.createDirectories(data));
         Path log = data.toAbsolutePath();
-        Properties settings = settings(log, brokerPort, controllerPort);
-        Properties defaults = settings(log, brokerPort, controllerPort);
+        Properties settings = settings(log, ports);
+        Properties defaults = settings(log, ports);
         customize.accept(settings);
         format(log, settings);
         boolean isAlone = Objects.equals(settings.get(VOTERS), defaults.get(VOTERS));
         if (isAlone && KafkaDirectory.hasCrashed(log)) {
-            unregisterCrashedBroker(defaults, controllerPort);
+            unregisterCrashedBroker(defaults, ports.controller());
         }
         KafkaRaftServer server = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
-        EmbeddedKafka kafka = new EmbeddedKafka(server, brokerPort);
+        EmbeddedKafka kafka = new EmbeddedKafka(server, ports.broker());
         try {
             server.startup();
             kafka.awaitReady(settings);
@@ -176,13 +173,13 @@ public final class EmbeddedKafka implements AutoCloseable {
         }
     }
 
-    private static Properties settings(Path log, int brokerPort, int controllerPort) {
+    private static Properties settings(Path log, KafkaPorts ports) {
         Properties s = new Properties();
         s.put("process.roles", "broker,controller");
         s.put("node.id", "1");
-        s.put(VOTERS, "1@127.0.0.1:" + controllerPort);
-        s.put("listeners", "BROKER://127.0.0.1:" + brokerPort + ",CONTROLLER://127.0.0.1:" + controllerPort);
-        s.put("advertised.listeners", "BROKER://127.0.0.1:" + brokerPort);
+        s.put(VOTERS, "1@127.0.0.1:" + ports.controller());
+        s.put("listeners", "BROKER://127.0.0.1:" + ports.broker() + ",CONTROLLER://127.0.0.1:" + ports.controller());
+        s.put("advertised.listeners", "BROKER://127.0.0.1:" + ports.broker());
         s.put("listener.security.protocol.map", "BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT");
         s.put("inter.broker.listener.name", "BROKER");
         s.put("controller.listener.names", "CONTROLLER");
@@ -209,32 +206,5 @@ public final class EmbeddedKafka implements AutoCloseable {
         s.put("metric.reporters", "");
         s.put("metrics.jmx.exclude", ".*");
         return s;
-    }
-
-    /**
-     * Returns a free port below the ephemeral range. Kafka binds the port only seconds later, and until then the
-     * operating system could give an ephemeral port to any other socket.
-     */
-    private static int freePort() throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return requireFree(ThreadLocalRandom.current().nextInt(20_000, 32_768));
-            } catch (IOException e) {
-                if (attempt == 100) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private static int requireFree(int port) throws IOException {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IOException(
-                    "port " + port + " for Kafka is in use (" + e.getMessage()
-                            + "). Is Hereabouts already running? Stop the other process, or set kafka.port",
-                    e);
-        }
     }
 }
