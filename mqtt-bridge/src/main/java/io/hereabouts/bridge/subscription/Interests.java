@@ -337,12 +337,18 @@ public final class Interests {
         }
     }
 
-    /** Requests an interest again that another process has withdrawn. Returns false if the interest has no holder. */
+    /**
+     * Requests an interest again that has a tombstone in Kafka, unless the interest has no holder.
+     *
+     * @return whether the interest was active, which means that another process has withdrawn it. Otherwise the
+     *     tombstone may be this edge's own, from before the interest's current request.
+     */
     boolean renew(Interest interest, long now) {
         State state = states.get(interest);
         if (state == null) {
             return false;
         }
+        boolean wasActive = openRequest(interest) == null;
         if (state.request == null || !state.request.interest.equals(interest)) {
             state.request = new Request(interest, state.descriptor);
         }
@@ -352,7 +358,7 @@ public final class Interests {
         request.answers.clear();
         request.active.clear();
         send(request, now);
-        return true;
+        return wasActive;
     }
 
     /** Sets the generations in which interests must be active. Requests each interest that is not active in all. */

@@ -12,6 +12,7 @@ import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.model.interest.Interest;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
@@ -536,6 +537,21 @@ class SubscriptionsTest {
         interests.resolved(1, 1, ReasonCode.SUCCESS, "", Map.of());
         assertThat(subscriptions.areSettled("a", "a")).isFalse();
         assertThat(subscriptions.areSettled("b", "b")).isFalse();
+    }
+
+    @Test
+    void shouldAttributeATombstoneToAnotherProcessOnlyIfTheInterestWasActive() {
+        Subscription wanted = plain("c", "a");
+        Interest interest = wanted.interest(interests.edge());
+        activate(wanted, 1);
+        assertThat(interests.renew(interest, 0)).isTrue();
+
+        endSession("c");
+        assertThat(interests.renew(interest, 0)).isFalse();
+
+        begin(wanted, 0);
+        assertThat(interests.renew(interest, 0)).isFalse();
+        assertThat(log).containsExactly("request 2 * a", "withdraw * a", "request 3 * a", "request 4 * a");
     }
 
     @Test
