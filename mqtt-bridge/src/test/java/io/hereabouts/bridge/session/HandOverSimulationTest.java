@@ -17,6 +17,7 @@ import io.hereabouts.schemas.avro.AdmissionMethod;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -755,6 +756,7 @@ class HandOverSimulationTest {
         client.connect(edge);
         runUntil(() -> client.connection == null);
         assertThat(connecting).isEmpty();
+        assertThat(client.refusals).containsExactly(ReasonCode.SERVER_UNAVAILABLE);
 
         runUntil(() -> !edge.sessions.transfer.isEvicted(client.id));
         client.connect(edge);

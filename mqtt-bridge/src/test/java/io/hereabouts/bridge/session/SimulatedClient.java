@@ -50,6 +50,7 @@ final class SimulatedClient {
 
     final String id;
     final List<Connack> connacks = new ArrayList<>();
+    final List<ReasonCode> refusals = new ArrayList<>();
 
     /** For each subscribed topic name, the end offsets of {@code publications} at the time of the SUBACK. */
     final Map<String, int[]> subscribed = new LinkedHashMap<>();
@@ -349,6 +350,7 @@ final class SimulatedClient {
 
         @Override
         public void refuse(String tag, ReasonCode code, String reason) {
+            refusals.add(code);
             disconnect(code, reason);
         }
 
