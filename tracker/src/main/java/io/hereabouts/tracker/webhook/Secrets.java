@@ -28,6 +28,7 @@ final class Secrets {
     }
 
     private static final int MAX_BYTES = 4_096;
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String OUTSIDE = "is outside webhooks.secrets-directory";
 
     private final Optional<Path> directory;
@@ -93,7 +94,9 @@ final class Secrets {
             if (!Files.isRegularFile(real) || Files.size(real) > MAX_BYTES) {
                 throw new UnusableException(key, file, "is not a file of at most " + MAX_BYTES + " bytes");
             }
-            return new String(Files.readAllBytes(real), StandardCharsets.UTF_8).strip();
+            return new String(Files.readAllBytes(real), StandardCharsets.UTF_8)
+                    .replace(BYTE_ORDER_MARK, "")
+                    .strip();
         } catch (NoSuchFileException e) {
             throw new UnusableException(key, file, "does not exist in " + directory.get());
         } catch (AccessDeniedException e) {

@@ -46,6 +46,14 @@ class SecretsTest {
     }
 
     @Test
+    void shouldReadFilesThatBeginWithAByteOrderMark() throws Exception {
+        Files.writeString(directory.resolve("url"), "\uFEFFhttps://example.org/\r\n");
+        Files.writeString(directory.resolve("key"), "\uFEFF" + SECRET);
+
+        assertThat(problem("url-file: url, secret-file: key")).isEmpty();
+    }
+
+    @Test
     void shouldReadNothingOutsideTheDirectory() throws Exception {
         Path outside = Files.writeString(root.resolve("secrets-of-others"), SECRET);
         Files.createSymbolicLink(directory.resolve("link"), outside);
