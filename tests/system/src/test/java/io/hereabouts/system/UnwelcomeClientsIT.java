@@ -16,6 +16,7 @@ import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.testkit.process.StalledConnections;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -84,15 +85,20 @@ class UnwelcomeClientsIT {
         try (Started open = new Started()) {
             MqttTestClient early = open.add(admin("early"));
             early.subscribe("flood", MqttQos.AT_LEAST_ONCE);
-            for (int port : List.of(mqtt, tls, http, console)) {
+            for (int port : List.of(mqtt, tls)) {
                 open.add(new StalledConnections(port)).open(FILE_DESCRIPTORS, "");
+            }
+            // An HTTP port keeps only 27 waiting connections here, and may close any from the address that floods it.
+            InetAddress attacker = InetAddress.getByName("127.0.0.2");
+            for (int port : List.of(http, console)) {
+                open.add(new StalledConnections(port, attacker)).open(FILE_DESCRIPTORS, "");
             }
 
             assertThat(up.output()).doesNotContain("Too many open files");
             open.add(admin("late")).publish("flood", MqttQos.AT_LEAST_ONCE, "x");
             await().until(() -> early.payloads().contains("x"));
-            assertThat(new Http(http).status("/health/live")).isEqualTo(200);
-            assertThat(new Http(console).status("/")).isEqualTo(200);
+            assertThat(new Http(http).get("/health/live").statusCode()).isEqualTo(200);
+            assertThat(new Http(console).get("/").statusCode()).isEqualTo(200);
             assertThat(up.output()).doesNotContain("Too many open files");
         }
     }

@@ -17,10 +17,17 @@ import java.util.List;
 public final class StalledConnections implements AutoCloseable {
 
     private final InetSocketAddress server;
+    private final InetAddress source;
     private final List<SocketChannel> channels = new ArrayList<>();
 
     public StalledConnections(int port) {
+        this(port, InetAddress.getLoopbackAddress());
+    }
+
+    /** @param source the loopback address that the connections come from, such as 127.0.0.2 */
+    public StalledConnections(int port, InetAddress source) {
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        this.source = source;
     }
 
     /**
@@ -32,6 +39,10 @@ public final class StalledConnections implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             SocketChannel channel = SocketChannel.open();
             channels.add(channel);
+            // A bound socket shares its ephemeral port with no other connection, so it is bound only if necessary.
+            if (!source.equals(server.getAddress())) {
+                channel.bind(new InetSocketAddress(source, 0));
+            }
             channel.setOption(StandardSocketOptions.SO_RCVBUF, 1_024).connect(server);
             channel.configureBlocking(false);
             channel.write(ByteBuffer.wrap(bytes));
