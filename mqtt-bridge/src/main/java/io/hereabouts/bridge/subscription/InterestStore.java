@@ -79,11 +79,16 @@ public final class InterestStore {
     }
 
     private void renew(Set<Interest> withdrawn) {
+        if (fencing.isFenced()) {
+            return;
+        }
         for (Interest interest : withdrawn) {
-            if (!fencing.isFenced() && interests.renew(interest, MONOTONIC.millis())) {
+            // If the interest is not active, the tombstone is probably this edge's own, from before its new request.
+            if (interests.isActive(interest)) {
                 metrics.reconciled("withdrawn");
                 LOG.warn("Another process withdrew interest {}; requesting it again", interest);
             }
+            interests.renew(interest, MONOTONIC.millis());
         }
     }
 }

@@ -337,18 +337,12 @@ public final class Interests {
         }
     }
 
-    /**
-     * Requests an interest again that has a tombstone in Kafka, unless the interest has no holder.
-     *
-     * @return whether the interest was active, which means that another process has withdrawn it. Otherwise the
-     *     tombstone may be this edge's own, from before the interest's current request.
-     */
-    boolean renew(Interest interest, long now) {
+    /** Requests an interest again, and discards the earlier answers. Does nothing if the interest has no holder. */
+    void renew(Interest interest, long now) {
         State state = states.get(interest);
         if (state == null) {
-            return false;
+            return;
         }
-        boolean wasActive = openRequest(interest) == null;
         if (state.request == null || !state.request.interest.equals(interest)) {
             state.request = new Request(interest, state.descriptor);
         }
@@ -358,7 +352,6 @@ public final class Interests {
         request.answers.clear();
         request.active.clear();
         send(request, now);
-        return wasActive;
     }
 
     /** Sets the generations in which interests must be active. Requests each interest that is not active in all. */
@@ -554,6 +547,10 @@ public final class Interests {
     /** Returns the number of requested interests that a resolver or a router has not confirmed yet. */
     int waiting() {
         return requested.size();
+    }
+
+    boolean isActive(Interest interest) {
+        return contains(interest) && openRequest(interest) == null;
     }
 
     private boolean isActive(Request request) {

@@ -540,18 +540,17 @@ class SubscriptionsTest {
     }
 
     @Test
-    void shouldAttributeATombstoneToAnotherProcessOnlyIfTheInterestWasActive() {
+    void shouldNotReportAnInterestAsActiveAfterItWasWithdrawnAndRequestedAgain() {
         Subscription wanted = plain("c", "a");
         Interest interest = wanted.interest(interests.edge());
         activate(wanted, 1);
-        assertThat(interests.renew(interest, 0)).isTrue();
+        assertThat(interests.isActive(interest)).isTrue();
 
         endSession("c");
-        assertThat(interests.renew(interest, 0)).isFalse();
+        assertThat(interests.isActive(interest)).isFalse();
 
         begin(wanted, 0);
-        assertThat(interests.renew(interest, 0)).isFalse();
-        assertThat(log).containsExactly("request 2 * a", "withdraw * a", "request 3 * a", "request 4 * a");
+        assertThat(interests.isActive(interest)).isFalse();
     }
 
     @Test
