@@ -25,7 +25,7 @@ def is_authentic(headers, body):
     timestamp = headers.get("webhook-timestamp", "")
     if not timestamp.isdecimal() or abs(time.time() - int(timestamp)) > TOLERANCE_SECONDS:
         return False
-    key = base64.b64decode(Path(sys.argv[1]).read_text().split()[0].removeprefix("whsec_"))
+    key = base64.b64decode(Path(sys.argv[1]).read_text("utf-8-sig").split()[0].removeprefix("whsec_"))
     signed = f"{headers['webhook-id']}.{timestamp}.".encode() + body
     expected = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
     return any(hmac.compare_digest(each.encode(), expected) for each in headers.get("webhook-signature", "").split())

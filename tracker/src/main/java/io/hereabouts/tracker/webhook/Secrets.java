@@ -94,9 +94,8 @@ final class Secrets {
             if (!Files.isRegularFile(real) || Files.size(real) > MAX_BYTES) {
                 throw new UnusableException(key, file, "is not a file of at most " + MAX_BYTES + " bytes");
             }
-            return new String(Files.readAllBytes(real), StandardCharsets.UTF_8)
-                    .replace(BYTE_ORDER_MARK, "")
-                    .strip();
+            String text = new String(Files.readAllBytes(real), StandardCharsets.UTF_8);
+            return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).strip();
         } catch (NoSuchFileException e) {
             throw new UnusableException(key, file, "does not exist in " + directory.get());
         } catch (AccessDeniedException e) {
