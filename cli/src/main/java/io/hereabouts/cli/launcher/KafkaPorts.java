@@ -12,9 +12,10 @@ record KafkaPorts(int broker, int controller) {
      * Returns two different ports that are free now.
      *
      * @param brokerPort the broker's port, or 0 for any free port
-     * @throws IOException if the broker's port is in use
+     * @throws IOException if the broker's port is in use, or no free port is found
      */
     static KafkaPorts choose(int brokerPort, RandomGenerator random) throws IOException {
+        // The broker's socket stays open while the controller's port is chosen, so that the two ports differ.
         try (ServerSocket broker = brokerPort == 0 ? listenOnAnyPort(random) : listen(brokerPort);
                 ServerSocket controller = listenOnAnyPort(random)) {
             return new KafkaPorts(broker.getLocalPort(), controller.getLocalPort());

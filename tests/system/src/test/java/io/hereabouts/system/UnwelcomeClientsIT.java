@@ -88,7 +88,7 @@ class UnwelcomeClientsIT {
             for (int port : List.of(mqtt, tls)) {
                 open.add(new StalledConnections(port)).open(FILE_DESCRIPTORS, "");
             }
-            // An HTTP port keeps only 27 waiting connections here, and may close any from the address that floods it.
+            // An HTTP port closes waiting connections of the busiest address, so the probes must use another address.
             InetAddress attacker = InetAddress.getByName("127.0.0.2");
             for (int port : List.of(http, console)) {
                 open.add(new StalledConnections(port, attacker)).open(FILE_DESCRIPTORS, "");

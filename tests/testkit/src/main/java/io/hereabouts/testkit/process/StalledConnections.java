@@ -24,7 +24,7 @@ public final class StalledConnections implements AutoCloseable {
         this(port, InetAddress.getLoopbackAddress());
     }
 
-    /** @param source the loopback address that the connections come from, such as 127.0.0.2 */
+    /** Creates connections that come from the given loopback address, such as 127.0.0.2. */
     public StalledConnections(int port, InetAddress source) {
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.source = source;
@@ -39,7 +39,7 @@ public final class StalledConnections implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             SocketChannel channel = SocketChannel.open();
             channels.add(channel);
-            // A bound socket shares its ephemeral port with no other connection, so it is bound only if necessary.
+            // Binding every socket could use up the ephemeral ports, because a bound socket does not share its port.
             if (!source.equals(server.getAddress())) {
                 channel.bind(new InetSocketAddress(source, 0));
             }
