@@ -40,7 +40,7 @@
       <!-- The vector tile library uses these annotations, and javac warns if they are missing. -->
       <groupId>org.eclipse.jdt</groupId>
       <artifactId>org.eclipse.jdt.annotation</artifactId>
-      <version>2.3.100</version>
+      <version>2.4.100</version>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -23,9 +23,9 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A program that loads the classes that the servers and the short commands need to start. {@code hereabouts
- * --archive-classes} runs it to create an archive for class data sharing or an AOT cache, which make later commands
- * start faster. The run starts a whole stack on free loopback ports, and sends a message through it. Since Java 25, the
- * cache also holds profiles for the JIT compiler (JEP 515), so the run then continues with the demo under load.
+ * --archive-classes} runs it to create an AOT cache, which makes later commands start faster. The run starts a whole
+ * stack on free loopback ports, and sends a message through it. The cache also holds profiles for the JIT compiler
+ * (JEP 515), so the run then continues with the demo under load.
  *
  * <p>The only argument is a directory for the stack's data. The caller deletes that directory after the JVM has exited,
  * because after a timeout or a signal the stack still writes to it.
@@ -58,9 +58,7 @@ final class TrainingRun {
     }
 
     private static void importFile(Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("world.geojson"),
-                """
+        Path file = Files.writeString(directory.resolve("world.geojson"), """
                 {"type": "Feature", "id": "a", "geometry": {"type": "Point", "coordinates": [13.4, 52.5]}}
                 """);
         execute("world", "import", "--dry-run", "--category", "a", file.toString());
@@ -89,10 +87,8 @@ final class TrainingRun {
             String port = String.valueOf(stack.mqttPort());
             execute("pub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "--retain", "-m", "trained");
             execute("sub", "-h", "127.0.0.1", "-p", port, "-t", "a", "-q", "1", "-C", "1");
-            if (Runtime.version().feature() >= 25) {
-                var unused = new Demo(town, "127.0.0.1", stack.mqttPort(), LOAD_RATE, line -> {})
-                        .run(LOAD_DURATION, new CountDownLatch(1));
-            }
+            var _ = new Demo(town, "127.0.0.1", stack.mqttPort(), LOAD_RATE, _ -> {})
+                    .run(LOAD_DURATION, new CountDownLatch(1));
         }
     }
 

@@ -12,7 +12,6 @@ import me.tongfei.progressbar.ProgressState;
 /** The interactive terminal of the process, for passwords, confirmations and progress bars. */
 public final class Terminal {
 
-    private static final int CONSOLE_IS_NEVER_NULL = 22;
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
 
     private final Console console;
@@ -22,10 +21,8 @@ public final class Terminal {
     }
 
     /** Returns the terminal, or empty if standard input or standard output is redirected. */
-    @SuppressWarnings("SystemConsoleNull") // Before Java 22, the console is null without a terminal.
     public static Optional<Terminal> find() {
-        Console console = System.console();
-        return console == null || !isTerminal(console) ? Optional.empty() : Optional.of(new Terminal(console));
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal).map(Terminal::new);
     }
 
     /**
@@ -53,17 +50,6 @@ public final class Terminal {
         return state.getTaskName() + ": " + state.getCurrent() / steps
                 + (state.isIndefinite() ? "" : " of " + state.getMax() / steps) + " " + unit
                 + (state.getExtraMessage().isEmpty() ? "" : ", " + state.getExtraMessage());
-    }
-
-    private static boolean isTerminal(Console console) {
-        if (Runtime.version().feature() < CONSOLE_IS_NEVER_NULL) {
-            return true;
-        }
-        try {
-            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return false;
-        }
     }
 
     /**

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.testkit.docs.GeneratedSection;
@@ -29,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RulesSchemaTest {
 
     private static final JsonNode ROOT = RulesSchema.bundled();
-    private static final JsonSchema SCHEMA =
-            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(ROOT);
+    private static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+            .getSchema(ROOT.toString());
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern YAML_BLOCK =
@@ -125,7 +126,7 @@ class RulesSchemaTest {
 
         assertThat(examples).hasSizeGreaterThan(10);
         for (String example : examples) {
-            assertThat(SCHEMA.validate(YAML.readTree(example))).as(example).isEmpty();
+            assertThat(SCHEMA.validate(example, InputFormat.YAML)).as(example).isEmpty();
             parse(example);
         }
     }
@@ -145,7 +146,7 @@ class RulesSchemaTest {
                 "silence: {vans: {after: 5, topic: '$SYS/#'}}"
             })
     void shouldRefuseWhatTheParserRefuses(String document) throws IOException {
-        assertThat(SCHEMA.validate(YAML.readTree(document))).isNotEmpty();
+        assertThat(SCHEMA.validate(document, InputFormat.YAML)).isNotEmpty();
         assertThatThrownBy(() -> parse(document)).isInstanceOf(InvalidDocumentException.class);
     }
 

@@ -61,12 +61,12 @@ public final class ThreadWatchdog {
         if (System.nanoTime() - last.nanoTime <= limit.toNanos()) {
             return Optional.empty();
         }
-        if (THREADS.getThreadCpuTime(thread.getId()) - last.cpuNanos > limit.toNanos()) {
+        if (THREADS.getThreadCpuTime(thread.threadId()) - last.cpuNanos > limit.toNanos()) {
             return Optional.of(
                     "Thread " + thread.getName() + " is stuck: no progress in " + limit.toMillis() + " ms of CPU time");
         }
         long[] deadlocked = THREADS.findDeadlockedThreads();
-        return deadlocked != null && LongStream.of(deadlocked).anyMatch(id -> id == thread.getId())
+        return deadlocked != null && LongStream.of(deadlocked).anyMatch(id -> id == thread.threadId())
                 ? Optional.of("Thread " + thread.getName() + " is stuck in a deadlock")
                 : Optional.empty();
     }

@@ -2,15 +2,9 @@ package io.hereabouts.schemas.descriptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -19,6 +13,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Compares the published JSON Schema with the parser. The schema must accept everything that the parser accepts. Only
@@ -32,7 +32,7 @@ class JsonSchemaTest {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
     private final DescriptorParser parser = new DescriptorParser(DescriptorLimits.DEFAULT);
-    private final JsonSchema schema = load();
+    private final Schema schema = load();
 
     static Stream<String> good() {
         return Descriptors.good();
@@ -44,7 +44,7 @@ class JsonSchemaTest {
 
     @ParameterizedTest
     @MethodSource("good")
-    void shouldAcceptWhatTheParserAccepts(String text) throws JsonProcessingException {
+    void shouldAcceptWhatTheParserAccepts(String text) {
         assertThat(schema.validate(json.readTree(text))).isEmpty();
     }
 
@@ -54,7 +54,7 @@ class JsonSchemaTest {
         JsonNode node;
         try {
             node = json.readTree(bad.json());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             assertThat(bad.schema()).as("no JSON, so nothing for a schema").isFalse();
             return;
         }
@@ -62,7 +62,7 @@ class JsonSchemaTest {
     }
 
     @Test
-    void shouldAgreeWithTheParserOnRandomDescriptors() throws JsonProcessingException {
+    void shouldAgreeWithTheParserOnRandomDescriptors() {
         SplittableRandom random = new SplittableRandom(41);
         int taken = 0;
         for (int i = 0; i < 2_000; i++) {
@@ -75,7 +75,7 @@ class JsonSchemaTest {
     }
 
     @Test
-    void shouldHaveTheDefaultLimits() throws JsonProcessingException {
+    void shouldHaveTheDefaultLimits() {
         JsonNode root = schema.getSchemaNode();
         assertThat(root.at("/properties/stages/maxItems").asInt()).isEqualTo(DescriptorLimits.DEFAULT.maxStages());
         assertThat(root.at("/$defs/stage/properties/references/maxItems").asInt())
@@ -93,8 +93,9 @@ class JsonSchemaTest {
         }
     }
 
-    private static JsonSchema load() {
+    private static Schema load() {
         InputStream in = Objects.requireNonNull(DescriptorParser.class.getResourceAsStream("neighborhood.schema.json"));
-        return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(in);
+        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+                .getSchema(in);
     }
 }

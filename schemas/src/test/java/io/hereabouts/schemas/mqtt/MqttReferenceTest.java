@@ -3,7 +3,6 @@ package io.hereabouts.schemas.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.testkit.docs.AsyncApi;
 import io.hereabouts.testkit.docs.GeneratedSection;
 import java.lang.reflect.Method;
@@ -16,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that the MQTT reference and the AsyncAPI document agree with the code, and with each other. */
 class MqttReferenceTest {
@@ -40,10 +40,10 @@ class MqttReferenceTest {
     void shouldShowTheUserPropertiesOfEachPacket() {
         StringBuilder tables = new StringBuilder();
         for (JsonNode packet : AsyncApi.packets()) {
-            tables.append("\n### " + packet.path("x-packet").asText() + "\n\n| property | meaning |\n|---|---|\n");
+            tables.append("\n### " + packet.path("x-packet").asString() + "\n\n| property | meaning |\n|---|---|\n");
             packet.path("properties")
                     .forEachEntry((name, schema) -> tables.append("| `" + name + "` | "
-                            + schema.required("description").asText() + " |\n"));
+                            + schema.required("description").asString() + " |\n"));
         }
 
         GeneratedSection.verify(PAGE, "user-properties", tables.toString());
@@ -57,16 +57,15 @@ class MqttReferenceTest {
 
         assertThat(Files.readAllLines(Path.of("..", PAGE)))
                 .filteredOn(line -> line.startsWith("| 0x"))
-                .zipSatisfy(codes, (row, code) -> assertThat(row)
-                        .startsWithIgnoringCase("| 0x%1$X (%1$d) | %2$s |"
-                                .formatted(code.code(), code.name().replace('_', ' '))));
+                .zipSatisfy(
+                        codes,
+                        (row, code) -> assertThat(row)
+                                .startsWithIgnoringCase("| 0x%1$X (%1$d) | %2$s |"
+                                        .formatted(code.code(), code.name().replace('_', ' '))));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             $hereabouts/events/vans/novel | entity | {}
             $hereabouts/neighborhoods/a   | entity | {"neighborhood": "a", "state": "novel"}
             $hereabouts/neighborhoods/a   | entity | {"neighborhood": "a", "state": "resolved", "novel": 1}

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the script {@code hereabouts}. The script runs without the product's classes here, so the JVM only prints its
@@ -70,24 +71,23 @@ class ScriptIT {
         Command.Result result = runWithJava("up", "echo 'Unable to locate a Java Runtime.' >&2; exit 1");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.output()).contains("Unable to locate a Java Runtime.", "install Java 17 or newer");
+        assertThat(result.output()).contains("Unable to locate a Java Runtime.", "install Java 25 or newer");
     }
 
-    @Test
-    void shouldRefuseAnOldJava() throws IOException {
-        Command.Result result = runWithJava("up", "echo 'java version \"1.8.0_402\"' >&2");
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_402", "17.0.15", "24"})
+    void shouldRefuseAnOldJava(String version) throws IOException {
+        Command.Result result = runWithJava("up", "echo 'java version \"" + version + "\"' >&2");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.output()).contains("1.8.0_402", "install Java 17 or newer");
+        assertThat(result.output()).contains(version, "install Java 25 or newer");
     }
 
     @Test
     void shouldLeaveNoFilesBehindIfStoppedDuringTheTrainingRun() throws IOException {
-        Command.Result result = runWithJava(
-                "--archive-classes",
-                """
-                [ "${!#}" != -version ] || exec echo 'openjdk version "17"'
-                for option; do [[ $option == -XX:ArchiveClassesAtExit=* ]] && echo incomplete >"${option#*=}"; done
+        Command.Result result = runWithJava("--archive-classes", """
+                [ "${!#}" != -version ] || exec echo 'openjdk version "25"'
+                for option; do [[ $option == -XX:AOTCacheOutput=* ]] && echo incomplete >"${option#*=}"; done
                 kill $PPID
                 """);
 
@@ -98,9 +98,7 @@ class ScriptIT {
 
     @Test
     void shouldFailAndShowJavasOutputIfTheTrainingRunFails() throws IOException {
-        Command.Result result = runWithJava(
-                "--archive-classes",
-                """
+        Command.Result result = runWithJava("--archive-classes", """
                 [ "${!#}" != -version ] || exec echo 'openjdk version "25"'
                 echo 'There is insufficient memory'
                 exit 1
@@ -111,25 +109,21 @@ class ScriptIT {
         assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk");
     }
 
-    @ParameterizedTest
-    @CsvSource({"17, ArchiveClassesAtExit, SharedArchiveFile, lib-17.jsa", "25, AOTCacheOutput, AOTCache, lib-25.aot"})
-    void shouldArchiveClassesOnlyOnRequestAndThenUseTheArchive(int version, String create, String use, String file)
-            throws IOException {
-        String java =
-                """
-                [ "${!#}" != -version ] || exec echo 'openjdk version "%d"'
-                for option; do [[ $option == -XX:%s=* ]] && echo classes >"${option#*=}"; done
+    @Test
+    void shouldArchiveClassesOnlyOnRequestAndThenUseTheArchive() throws IOException {
+        String java = """
+                [ "${!#}" != -version ] || exec echo 'openjdk version "25"'
+                for option; do [[ $option == -XX:AOTCacheOutput=* ]] && echo classes >"${option#*=}"; done
                 echo "$@"
-                """
-                        .formatted(version, create);
+                """;
 
         assertThat(runWithJava("demo", java).output())
                 .contains("Hereabouts demo")
-                .doesNotContain(use);
+                .doesNotContain("-XX:AOTCache");
         runWithJava("--archive-classes", java).requireSuccess();
 
-        assertThat(runWithJava("demo", java).output()).contains("-XX:" + use + "=");
-        assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk", file);
+        assertThat(runWithJava("demo", java).output()).contains("-XX:AOTCache=");
+        assertThat(home.toFile().list()).containsExactlyInAnyOrder("bin", "lib", "jdk", "lib-25.aot");
     }
 
     @Test
@@ -138,7 +132,7 @@ class ScriptIT {
             Files.createFile(home.resolve("lib").resolve(jar));
         }
 
-        String output = runWithJava("demo", "echo 'openjdk version \"17\"' \"$CLASSPATH\"")
+        String output = runWithJava("demo", "echo 'openjdk version \"25\"' \"$CLASSPATH\"")
                 .output();
 
         assertThat(output).containsPattern("/lib/Z.jar:[^:]+/lib/a.jar:[^:]+/lib/b.jar$");

@@ -1,22 +1,18 @@
 package io.hereabouts.testkit.docs;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Checks the messages that Hereabouts sends against {@code docs/reference/asyncapi.yaml}. That document allows unknown
@@ -26,10 +22,10 @@ import java.util.stream.Collectors;
 public final class AsyncApi {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final JsonNode DOCUMENT = readStrictly();
-    private static final Map<String, JsonSchema> SCHEMAS = new ConcurrentHashMap<>();
+    private static final Map<String, Schema> SCHEMAS = new ConcurrentHashMap<>();
     private static final List<Channel> SENT = DOCUMENT.path("operations")
             .valueStream()
-            .filter(operation -> operation.path("action").asText().equals("send"))
+            .filter(operation -> operation.path("action").asString().equals("send"))
             .map(operation -> channel(resolve(operation.path("channel"))))
             .toList();
 
@@ -55,9 +51,9 @@ public final class AsyncApi {
         ObjectNode headers = JSON.createObjectNode();
         userProperties.forEach(
                 (name, values) -> headers.set(name, JSON.valueToTree(values.size() == 1 ? values.get(0) : values)));
-        validate(message.at("/headers/$ref").asText(), headers);
+        validate(message.at("/headers/$ref").asString(), headers);
         if (message.has("payload")) {
-            validate(message.at("/payload/$ref").asText(), parse(payload));
+            validate(message.at("/payload/$ref").asString(), parse(payload));
         }
     }
 
@@ -67,61 +63,58 @@ public final class AsyncApi {
     }
 
     private static void validate(String reference, JsonNode value) {
-        Set<ValidationMessage> errors =
-                SCHEMAS.computeIfAbsent(reference, AsyncApi::compile).validate(value);
+        var errors = SCHEMAS.computeIfAbsent(reference, AsyncApi::compile).validate(value);
         if (!errors.isEmpty()) {
             throw new AssertionError(value + " violates asyncapi.yaml" + reference + ": " + errors);
         }
     }
 
-    private static JsonSchema compile(String reference) {
+    private static Schema compile(String reference) {
         ObjectNode root = JSON.createObjectNode().put("$ref", reference);
         root.set("components", DOCUMENT.path("components"));
-        return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V7).getSchema(root);
+        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7).getSchema(root);
     }
 
     private static Channel channel(JsonNode channel) {
-        String address = channel.path("address").asText();
+        String address = channel.path("address").asString();
         // As with wildcards in MQTT, a leading parameter does not match the topic names that begin with "$".
         String regex = address.startsWith("$") ? "\\" + address : "(?!\\$)" + address;
         for (Map.Entry<String, JsonNode> parameter : channel.path("parameters").properties()) {
             String values = resolve(parameter.getValue())
                     .path("enum")
                     .valueStream()
-                    .map(JsonNode::asText)
+                    .map(JsonNode::asString)
                     .collect(Collectors.joining("|"));
             regex = regex.replace("{" + parameter.getKey() + "}", values.isEmpty() ? ".+" : "(" + values + ")");
         }
         return new Channel(
                 Pattern.compile(regex),
-                resolve(channel.path("messages").elements().next()));
+                resolve(channel.path("messages").iterator().next()));
     }
 
     private static JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? DOCUMENT.requiredAt(node.path("$ref").asText().substring(1)) : node;
+        return node.has("$ref")
+                ? DOCUMENT.requiredAt(node.path("$ref").asString().substring(1))
+                : node;
     }
 
     private static JsonNode parse(String payload) {
         try {
             return JSON.readTree(payload);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new AssertionError("Expected JSON, found " + payload, e);
         }
     }
 
     private static JsonNode readStrictly() {
-        try {
-            JsonNode document = new YAMLMapper()
-                    .readTree(GeneratedSection.locate("docs/reference/asyncapi.yaml")
-                            .toFile());
-            for (JsonNode schema : document.at("/components/schemas")) {
-                if (schema.has("properties")) {
-                    ((ObjectNode) schema).put("additionalProperties", false);
-                }
+        JsonNode document = new YAMLMapper()
+                .readTree(
+                        GeneratedSection.locate("docs/reference/asyncapi.yaml").toFile());
+        for (JsonNode schema : document.at("/components/schemas")) {
+            if (schema.has("properties")) {
+                ((ObjectNode) schema).put("additionalProperties", false);
             }
-            return document;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return document;
     }
 }
