@@ -31,9 +31,10 @@ final class UnknownArgument {
             return Optional.empty();
         }
         Collection<String> names = command.optionsMap().keySet();
-        return Spelling.nearest("--" + word, names, Spelling.maxEdits(word)).or(() -> names.stream()
-                .filter(each -> each.startsWith("--" + word) || each.endsWith("-" + word))
-                .findFirst());
+        return Spelling.nearest("--" + word, names, Spelling.maxEdits(word))
+                .or(() -> names.stream()
+                        .filter(each -> each.startsWith("--" + word) || each.endsWith("-" + word))
+                        .findFirst());
     }
 
     /**

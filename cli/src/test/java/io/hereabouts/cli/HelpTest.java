@@ -45,10 +45,12 @@ class HelpTest {
 
     @Test
     void shouldShowTheSameHelpIfOnlyOneCommandIsLoaded() {
-        Hereabouts.commandLine().getSubcommands().forEach((name, command) -> assertThat(
-                        Hereabouts.commandLineFor(name).getSubcommands().get(name))
-                .extracting(CommandLine::getUsageMessage)
-                .isEqualTo(command.getUsageMessage()));
+        Hereabouts.commandLine()
+                .getSubcommands()
+                .forEach((name, command) -> assertThat(
+                                Hereabouts.commandLineFor(name).getSubcommands().get(name))
+                        .extracting(CommandLine::getUsageMessage)
+                        .isEqualTo(command.getUsageMessage()));
         assertThat(Hereabouts.commandLineFor("pub").getSubcommands()).containsOnlyKeys("pub");
         assertThat(Hereabouts.commandLineFor("help").getSubcommands()).containsKeys("pub", "world");
     }

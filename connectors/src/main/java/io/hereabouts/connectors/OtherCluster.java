@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the consumer group of a source, or null if the properties have no {@code group.id}
  */
-public record OtherCluster(KafkaConnection connection, @Nullable String group) {
+public record OtherCluster(
+        KafkaConnection connection, @Nullable String group) {
 
     /**
      * The properties that sinks and sources set themselves, most of them because the delivery guarantees depend on

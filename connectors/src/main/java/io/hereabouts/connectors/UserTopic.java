@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *     same replication factor as the Kafka topics of Hereabouts, or in another cluster that cluster's default factor.
  * @param cluster the cluster of the Kafka topic, or null for the cluster of Hereabouts
  */
-public record UserTopic(String name, boolean create, @Nullable OtherCluster cluster) {
+public record UserTopic(
+        String name, boolean create, @Nullable OtherCluster cluster) {
 
     private static final Logger LOG = LoggerFactory.getLogger(UserTopic.class);
 

@@ -149,8 +149,10 @@ public final class Console implements AutoCloseable, HealthCheck {
         Clock clock = Clock.systemUTC();
         Optional<AccessControl> access = config.security()
                 .map(file -> started.add(AccessControl.open(
-                        file, new DescriptorParser(config.descriptors()), clock, outcome -> metrics.counter(
-                                        "hereabouts.console.security.reloads", "outcome", outcome)
+                        file,
+                        new DescriptorParser(config.descriptors()),
+                        clock,
+                        outcome -> metrics.counter("hereabouts.console.security.reloads", "outcome", outcome)
                                 .increment())));
         return new HttpAuthenticator(access, new Audit(clock));
     }

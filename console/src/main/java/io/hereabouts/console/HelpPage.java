@@ -50,8 +50,7 @@ final class HelpPage {
                 <nav><a href="%3$sdocs/README.md">Hereabouts documentation</a> <a href="%3$s">Console</a></nav>
                 <main>%2$s</main>
                 </html>
-                """
-                .formatted(title, body, rootFrom(path));
+                """.formatted(title, body, rootFrom(path));
     }
 
     /** Returns the relative URL of the console's page, which is right whatever the path of {@code console.url}. */

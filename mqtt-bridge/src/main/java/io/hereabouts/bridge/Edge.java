@@ -142,9 +142,10 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 subscribers.outboxes(),
                 subscribers.fanOut());
         var security = new Security(lifecycle, config, loop, metrics, interests, generations);
-        ReplayThrottle replays =
-                lifecycle.own(ReplayThrottle.start(config.kafka(), config.clientId("lag"), () -> config.topics()
-                        .at(generations.get().published())));
+        ReplayThrottle replays = lifecycle.own(ReplayThrottle.start(
+                config.kafka(),
+                config.clientId("lag"),
+                () -> config.topics().at(generations.get().published())));
         var disks =
                 lifecycle.own(KafkaDisks.watch(config.kafka(), config.clientId("disks"), config.topics(), LOG::warn));
         metrics.gauge("hereabouts.edge.kafka.disk.full", () -> disks.full().isPresent() ? 1 : 0);

@@ -238,9 +238,10 @@ class DeliveryIT {
             }
             await().untilAsserted(
                             () -> assertThat(client.payloads()).containsExactlyInAnyOrder("at 0", "at 1", "at 2"));
-            assertThat(client.received()).allSatisfy(message -> assertThat(MqttPackets.payload(message))
-                    .satisfies(payload -> assertThat(message.getQos().getCode())
-                            .isEqualTo(Math.min(granted.getCode(), payload.charAt(3) - '0'))));
+            assertThat(client.received())
+                    .allSatisfy(message -> assertThat(MqttPackets.payload(message))
+                            .satisfies(payload -> assertThat(message.getQos().getCode())
+                                    .isEqualTo(Math.min(granted.getCode(), payload.charAt(3) - '0'))));
             client.close();
         }
         await().untilAsserted(() -> {

@@ -396,10 +396,12 @@ class HostileClientsIT {
     @Test
     void shouldRefuseEnhancedAuthentication() {
         MqttTestClient client = secured.client("method", null, null);
-        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
-                .connectWith()
-                .enhancedAuth(new UnsupportedAuthMechanism())
-                .send());
+        Mqtt5ConnAckException refused = catchThrowableOfType(
+                Mqtt5ConnAckException.class,
+                () -> client.blocking()
+                        .connectWith()
+                        .enhancedAuth(new UnsupportedAuthMechanism())
+                        .send());
         assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x8C);
     }
 

@@ -62,9 +62,10 @@ class KafkaDownIT {
             assertThat(disconnect.getReasonString().orElseThrow().toString()).contains("Kafka");
             assertThat(withoutEntity)
                     .allSatisfy(published -> assertThat(published).failsWithin(Duration.ofSeconds(10)));
-            assertThat(plain).allSatisfy(publisher -> assertThat(
-                            publisher.awaitDisconnect().getReasonCode().getCode())
-                    .isEqualTo(0x97));
+            assertThat(plain)
+                    .allSatisfy(publisher -> assertThat(
+                                    publisher.awaitDisconnect().getReasonCode().getCode())
+                            .isEqualTo(0x97));
 
             Throwable unconnected =
                     catchThrowableOfType(ExecutionException.class, connack::get).getCause();
@@ -125,8 +126,10 @@ class KafkaDownIT {
             proxy.restore();
             try (MqttTestClient works = secured.client(edge, "c2", "works")) {
                 works.connect();
-                await().ignoreExceptions().untilAsserted(() -> works.blocking()
-                        .publish(MqttPackets.message("works/a", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1")));
+                await().ignoreExceptions()
+                        .untilAsserted(() -> works.blocking()
+                                .publish(MqttPackets.message(
+                                        "works/a", MqttQos.AT_LEAST_ONCE, "x", "entity", "road/1")));
             }
         }
     }

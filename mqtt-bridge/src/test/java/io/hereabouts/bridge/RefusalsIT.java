@@ -69,12 +69,14 @@ class RefusalsIT {
         pipeline.refusals.put(
                 neighborhood(UNKNOWN_REFERENCE),
                 new Refusal(0x83, "$.stages[0].references[0]: no entity zone/unknown"));
-        stack.edge("strict", b -> b.set("edge.strict-entities", true)
-                .window(100)
-                .set("edge.queue-messages", 100)
-                .set("edge.queue-bytes", 1 << 20)
-                .set("edge.buffer-bytes", 1 << 20)
-                .set("edge.retained-bytes", 0));
+        stack.edge(
+                "strict",
+                b -> b.set("edge.strict-entities", true)
+                        .window(100)
+                        .set("edge.queue-messages", 100)
+                        .set("edge.queue-bytes", 1 << 20)
+                        .set("edge.buffer-bytes", 1 << 20)
+                        .set("edge.retained-bytes", 0));
     }
 
     @BeforeEach
@@ -217,8 +219,9 @@ class RefusalsIT {
     void shouldRefuseToRetainWithoutMemoryButClear() {
         MqttTestClient client = stack.client(edge, "publisher");
         int before = stack.records(stack.topics.publications()).size();
-        Mqtt5PubAck puback = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
-                        .publish(retained(MqttQos.AT_LEAST_ONCE, "x")))
+        Mqtt5PubAck puback = catchThrowableOfType(
+                        Mqtt5PubAckException.class,
+                        () -> client.blocking().publish(retained(MqttQos.AT_LEAST_ONCE, "x")))
                 .getMqttMessage();
         assertThat(puback.getReasonCode().getCode()).isEqualTo(0x97);
         assertThat(puback.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
@@ -235,8 +238,10 @@ class RefusalsIT {
 
         Mqtt5Publish plain = MqttPackets.message("plain", MqttQos.AT_LEAST_ONCE, "x");
         client.blocking().publish(plain);
-        Mqtt5PubAck without = catchThrowableOfType(Mqtt5PubAckException.class, () -> client.blocking()
-                        .publish(plain.extend().retain(true).build()))
+        Mqtt5PubAck without = catchThrowableOfType(
+                        Mqtt5PubAckException.class,
+                        () -> client.blocking()
+                                .publish(plain.extend().retain(true).build()))
                 .getMqttMessage();
         assertThat(without.getReasonCode().getCode()).as("without entity").isEqualTo(0x97);
         assertThat(without.getReasonString().orElseThrow().toString()).contains("edge.retained-bytes");
@@ -270,13 +275,15 @@ class RefusalsIT {
             boolean retain,
             String[] properties) {
         MqttTestClient client = MqttTestClient.create(edge.port(), "mourner");
-        Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> client.blocking()
-                .connectWith()
-                .willPublish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, properties)
-                        .extend()
-                        .retain(retain)
-                        .build())
-                .send());
+        Mqtt5ConnAckException refused = catchThrowableOfType(
+                Mqtt5ConnAckException.class,
+                () -> client.blocking()
+                        .connectWith()
+                        .willPublish(MqttPackets.message(topic, MqttQos.AT_LEAST_ONCE, payload, properties)
+                                .extend()
+                                .retain(retain)
+                                .build())
+                        .send());
         assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(code);
         assertThat(refused.getMqttMessage().getReasonString().orElseThrow().toString())
                 .contains("will")

@@ -41,8 +41,7 @@ class SecuredStack extends EdgeStack {
 
     static final String ZONE = descriptor("zone/17");
 
-    private static final String FILE =
-            """
+    private static final String FILE = """
             users:
               alice: {password: '%1$s', roles: [driver]}
               bob: {password: '%1$s', roles: [driver]}

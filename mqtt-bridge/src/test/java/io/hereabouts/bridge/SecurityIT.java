@@ -343,8 +343,9 @@ class SecurityIT {
 
             alice.blocking().publish(message("chat/bob", MqttQos.AT_MOST_ONCE, "x"));
             await().until(() -> secured.refused("publish", "not_authorized") == 7);
-            Mqtt5PubRecException refused = catchThrowableOfType(Mqtt5PubRecException.class, () -> alice.blocking()
-                    .publish(message("chat/bob", MqttQos.EXACTLY_ONCE, "x")));
+            Mqtt5PubRecException refused = catchThrowableOfType(
+                    Mqtt5PubRecException.class,
+                    () -> alice.blocking().publish(message("chat/bob", MqttQos.EXACTLY_ONCE, "x")));
             assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
             assertThat(alice.isConnected()).isTrue();
         }
@@ -362,10 +363,12 @@ class SecurityIT {
                     .isEqualTo(0x87);
             assertThat(suback(alice, "traffic/#")).isEqualTo(0x87);
             MqttTestClient withWill = secured.client("audited-3", "alice", "secret");
-            Mqtt5ConnAckException refused = catchThrowableOfType(Mqtt5ConnAckException.class, () -> withWill.blocking()
-                    .connectWith()
-                    .willPublish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "x"))
-                    .send());
+            Mqtt5ConnAckException refused = catchThrowableOfType(
+                    Mqtt5ConnAckException.class,
+                    () -> withWill.blocking()
+                            .connectWith()
+                            .willPublish(message("chat/bob", MqttQos.AT_LEAST_ONCE, "x"))
+                            .send());
             assertThat(refused.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
         }
         assertThat(audit.lines())
@@ -419,15 +422,17 @@ class SecurityIT {
             assertThat(suback(watcher, "#")).isEqualTo(0x87);
             assertThat(secured.refused("subscribe", "not_authorized")).isEqualTo(7);
 
-            Mqtt5SubAck mixed = catchThrowableOfType(Mqtt5SubAckException.class, () -> watcher.blocking()
-                            .subscribeWith()
-                            .addSubscription()
-                            .topicFilter("chat/x")
-                            .applySubscription()
-                            .addSubscription()
-                            .topicFilter("private")
-                            .applySubscription()
-                            .send())
+            Mqtt5SubAck mixed = catchThrowableOfType(
+                            Mqtt5SubAckException.class,
+                            () -> watcher.blocking()
+                                    .subscribeWith()
+                                    .addSubscription()
+                                    .topicFilter("chat/x")
+                                    .applySubscription()
+                                    .addSubscription()
+                                    .topicFilter("private")
+                                    .applySubscription()
+                                    .send())
                     .getMqttMessage();
             assertThat(mixed.getReasonCodes())
                     .extracting(code -> code.getCode())
@@ -455,10 +460,12 @@ class SecurityIT {
         String topic = "traffic/alice/will";
         for (String[] will : new String[][] {{topic, "vehicle/bob"}, {"traffic/bob/will", "vehicle/alice"}}) {
             MqttTestClient denied = secured.client("will", "alice", "secret");
-            Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.blocking()
-                    .connectWith()
-                    .willPublish(message(will[0], MqttQos.AT_LEAST_ONCE, "denied", "entity", will[1]))
-                    .send());
+            Mqtt5ConnAckException refusal = catchThrowableOfType(
+                    Mqtt5ConnAckException.class,
+                    () -> denied.blocking()
+                            .connectWith()
+                            .willPublish(message(will[0], MqttQos.AT_LEAST_ONCE, "denied", "entity", will[1]))
+                            .send());
             assertThat(refusal.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
             assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
                     .endsWith("will: not authorized to publish to " + will[0] + " about " + will[1]);
@@ -513,12 +520,14 @@ class SecurityIT {
     @Test
     void shouldGrantWillsAtConnect() {
         MqttTestClient denied = secured.client("will", "alice", "secret");
-        Mqtt5ConnAckException refusal = catchThrowableOfType(Mqtt5ConnAckException.class, () -> denied.blocking()
-                .connectWith()
-                .willPublish()
-                .topic("chat/bob")
-                .applyWillPublish()
-                .send());
+        Mqtt5ConnAckException refusal = catchThrowableOfType(
+                Mqtt5ConnAckException.class,
+                () -> denied.blocking()
+                        .connectWith()
+                        .willPublish()
+                        .topic("chat/bob")
+                        .applyWillPublish()
+                        .send());
         assertThat(refusal.getMqttMessage().getReasonCode().getCode()).isEqualTo(0x87);
         assertThat(refusal.getMqttMessage().getReasonString().orElseThrow().toString())
                 .contains("will: not authorized to publish to chat/bob");

@@ -301,8 +301,9 @@ class SubscribeIT {
         try (MqttTestClient again = MqttTestClient.create(edge.port(), "offline")) {
             assertThat(again.resumeSession(1)).isTrue();
             await().untilAsserted(() -> assertThat(again.payloads()).containsExactlyInAnyOrder("at 1", "at 2"));
-            assertThat(again.received()).allSatisfy(message -> assertThat(propertyValues(message, "neighborhood-id"))
-                    .containsExactly("here"));
+            assertThat(again.received())
+                    .allSatisfy(message -> assertThat(propertyValues(message, "neighborhood-id"))
+                            .containsExactly("here"));
         }
         awaitNothingLeft();
     }

@@ -209,9 +209,10 @@ class UnboundedWorkIT {
         try (MqttTestClient client = secured.connected("many", "root")) {
             Mqtt5SubAck suback = client.async()
                     .subscribeWith()
-                    .addSubscriptions(topicFilters.stream().map(each -> Mqtt5Subscription.builder()
-                            .topicFilter(each)
-                            .build()))
+                    .addSubscriptions(topicFilters.stream()
+                            .map(each -> Mqtt5Subscription.builder()
+                                    .topicFilter(each)
+                                    .build()))
                     .send()
                     .exceptionally(failure -> ((Mqtt5SubAckException) failure).getMqttMessage())
                     .join();

@@ -41,11 +41,9 @@ class UserIsolationIT {
     private static final MqttQos QOS_1 = MqttQos.AT_LEAST_ONCE;
     private static final String OWN_CHAT = "- {topics: 'chat/${username}'}";
     private static final String AROUND_PARIS = "CIRCLE (2.35 48.85, 500)";
-    private static final String GOLD =
-            """
+    private static final String GOLD = """
             {"stages": [{"categories": ["parking"], "filter": "properties.tier == 'gold'"}]}""";
-    private static final String MORE_ROLES =
-            """
+    private static final String MORE_ROLES = """
               reader: {subscribe: [{topics: '#', geofences: true}]}
               surveyor: {permissions: [read-world]}
               relay: {relays: true}

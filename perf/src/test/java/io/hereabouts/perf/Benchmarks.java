@@ -24,9 +24,10 @@ public final class Benchmarks {
     public static Result run(String command, String... more) throws Exception {
         Result result = run(System.out::println, command, more);
         System.out.println(ResultFormat.text(result));
-        assertThat(result.invariants()).isNotEmpty().allSatisfy(invariant -> assertThat(invariant.actual())
-                .as(invariant.of())
-                .isEqualTo(invariant.expected()));
+        assertThat(result.invariants())
+                .isNotEmpty()
+                .allSatisfy(invariant ->
+                        assertThat(invariant.actual()).as(invariant.of()).isEqualTo(invariant.expected()));
         assertThat(result.figures()).isNotEmpty();
         return result;
     }

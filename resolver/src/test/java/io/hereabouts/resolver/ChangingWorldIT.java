@@ -156,9 +156,10 @@ class ChangingWorldIT extends ResolverFixture {
         Resolved late = edge.answer(edge.send(TestCity.interest(ZONE_55, "late", edge.id), ZONE_55.canonicalText()));
         assertThat(late.getReasonCode()).isEqualTo(0x83);
         assertThat(late.getReasonString()).contains("unknown entity 'zone/55'");
-        await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
-                .isEqualTo(new NeighborhoodStatus(
-                        ZONE_55.id().value(), city.version(), 0, List.of("zone/55"), "", "", null)));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
+                        .isEqualTo(new NeighborhoodStatus(
+                                ZONE_55.id().value(), city.version(), 0, List.of("zone/55"), "", "", null)));
 
         world.apply(ChangeSet.upsert(List.of(ZONES.get(55))));
 
@@ -166,9 +167,10 @@ class ChangingWorldIT extends ResolverFixture {
             assertThat(view().compacted()).isNotEmpty();
             assertFilters();
         });
-        await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
-                .satisfies(status -> assertThat(status.getMissing()).isEmpty())
-                .satisfies(status -> assertThat(status.getEntityCount()).isPositive()));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(edge.statuses.get(ZONE_55.id()))
+                        .satisfies(status -> assertThat(status.getMissing()).isEmpty())
+                        .satisfies(status -> assertThat(status.getEntityCount()).isPositive()));
     }
 
     @Test
@@ -209,8 +211,9 @@ class ChangingWorldIT extends ResolverFixture {
         Resolved late = edge.answer(edge.send(TestCity.interest(twoZones, "late", edge.id), twoZones.canonicalText()));
         assertThat(late.getReasonCode()).isEqualTo(0x83);
         assertThat(late.getReasonString()).contains("unknown entity 'zone/55'");
-        await().atMost(LONG).untilAsserted(() -> assertThat(edge.statuses.get(twoZones.id()))
-                .satisfies(status -> assertThat(status.getMissing()).hasToString("[zone/55]")));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(edge.statuses.get(twoZones.id()))
+                        .satisfies(status -> assertThat(status.getMissing()).hasToString("[zone/55]")));
         assertThat(world.resolutions).hasValue(0);
     }
 

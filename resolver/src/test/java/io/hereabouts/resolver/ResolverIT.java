@@ -125,8 +125,9 @@ class ResolverIT extends ResolverFixture {
         Resolved resolved = edge.answer(edge.send(plain, ""));
 
         assertThat(resolved.getPositions()).hasSize(PARTITIONS);
-        assertThat(view().compacted()).hasSize(PARTITIONS).allSatisfy((key, ids) -> assertThat(key)
-                .contains("I|*|$share/g/air/#|"));
+        assertThat(view().compacted())
+                .hasSize(PARTITIONS)
+                .allSatisfy((key, ids) -> assertThat(key).contains("I|*|$share/g/air/#|"));
 
         edge.leave(plain);
         await().untilAsserted(() -> assertThat(view().compacted()).isEmpty());

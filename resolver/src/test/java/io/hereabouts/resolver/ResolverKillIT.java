@@ -185,8 +185,10 @@ class ResolverKillIT {
                 requests.add(t.edge.join(TestCity.sensorsIn("zone/" + zone), "probe"));
             }
         }
-        await().atMost(TIMEOUT).until(() -> requests.stream()
-                .allMatch(r -> traffic[0].edge.answers.containsKey(r) || traffic[1].edge.answers.containsKey(r)));
+        await().atMost(TIMEOUT)
+                .until(() -> requests.stream()
+                        .allMatch(
+                                r -> traffic[0].edge.answers.containsKey(r) || traffic[1].edge.answers.containsKey(r)));
     }
 
     private static int count(Traffic... traffic) {

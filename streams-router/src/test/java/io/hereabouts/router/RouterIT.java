@@ -458,9 +458,11 @@ class RouterIT {
                         .as("to be loaded, while it was loaded")
                         .isPositive();
                 assertThat(remaining(meters)).isZero();
-                await().atMost(SOON).untilAsserted(() -> assertThat(
-                                meters.get("hereabouts.router.lag").gauge().value())
-                        .isZero());
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(meters.get("hereabouts.router.lag")
+                                        .gauge()
+                                        .value())
+                                .isZero());
             }
         }
     }
@@ -476,8 +478,10 @@ class RouterIT {
                 .sessionTimeout(Duration.ofSeconds(1))
                 .build();
         try (Router router = Router.launch(config, new SimpleMeterRegistry(), broken)) {
-            Awaitility.await().dontCatchUncaughtExceptions().atMost(SOON).until(() -> router.dead()
-                    .isPresent());
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .atMost(SOON)
+                    .until(() -> router.dead().isPresent());
             assertThatThrownBy(() -> router.awaitRunning(SOON))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("never loads");

@@ -417,8 +417,9 @@ class RouterTopologyTest {
         router.publication(car, TestPublisher.publication("a", "late"), headers, Long.MAX_VALUE / 2);
         router.publication(car, TestPublisher.publication("a", "early"), headers, 0);
         router.publish("car-1", "a", "now");
-        assertThat(router.sent("e1")).hasSize(4).allSatisfy(sent -> assertThat(sent.headers())
-                .isEmpty());
+        assertThat(router.sent("e1"))
+                .hasSize(4)
+                .allSatisfy(sent -> assertThat(sent.headers()).isEmpty());
     }
 
     @Test

@@ -92,9 +92,10 @@ class RoutersIT {
                     .all()
                     .get();
 
-            await().atMost(SOON).untilAsserted(() -> assertThat(routers.notReady())
-                    .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.edges()))
-                    .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.generations())));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(routers.notReady())
+                            .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.edges()))
+                            .anyMatch(reason -> reason.contains("cannot read Kafka topic " + topics.generations())));
             assertThat(routers.dead()).isEmpty();
 
             for (String follower : List.of("hereabouts-router-edge-liveness", "hereabouts-router-generations")) {

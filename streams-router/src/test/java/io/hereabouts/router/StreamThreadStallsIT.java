@@ -51,15 +51,17 @@ class StreamThreadStallsIT {
             try {
                 streams.start();
                 assertThat(blocked).succeedsWithin(TIMEOUT);
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(stalls.check(streams.metrics()))
-                        .singleElement()
-                        .asString()
-                        .endsWith("StreamThread-1 has made no progress for 1 s"));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(stalls.check(streams.metrics()))
+                                .singleElement()
+                                .asString()
+                                .endsWith("StreamThread-1 has made no progress for 1 s"));
             } finally {
                 unblocked.complete(null);
             }
-            await().during(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> stalls.check(streams.metrics())
-                    .isEmpty());
+            await().during(Duration.ofSeconds(2))
+                    .atMost(TIMEOUT)
+                    .until(() -> stalls.check(streams.metrics()).isEmpty());
         }
     }
 }

@@ -149,10 +149,11 @@ final class StreamsSupervisor implements HealthCheck, AutoCloseable {
                             + " trackers were stopped for longer than topics.retention",
                     lost);
         }
-        HeartbeatClock clock = new HeartbeatClock(config.kafka(), topics, groups, () -> generations
-                .now()
-                .published()
-                .equals(topics.generation()));
+        HeartbeatClock clock = new HeartbeatClock(
+                config.kafka(),
+                topics,
+                groups,
+                () -> generations.now().published().equals(topics.generation()));
         running = new TrackerStreams(config, topics, rules, clock, metrics);
     }
 

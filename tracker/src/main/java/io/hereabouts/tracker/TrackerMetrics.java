@@ -75,9 +75,11 @@ final class TrackerMetrics {
         List<String> collections = resolver.rules().geofences().document().collections().stream()
                 .map(CollectionRule::name)
                 .toList();
-        register(geofences, "collection", collections, name -> resolver.rules()
-                .geofences()
-                .sizeOf(name));
+        register(
+                geofences,
+                "collection",
+                collections,
+                name -> resolver.rules().geofences().sizeOf(name));
         register(stale, "collection", collections, name -> resolver.isStale(name) ? 1 : 0);
         register(failing, "alarm", resolver.rules().alarms().keySet(), name -> {
             Alarm alarm = resolver.rules().alarms().get(name);

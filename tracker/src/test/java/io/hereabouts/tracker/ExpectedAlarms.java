@@ -39,8 +39,7 @@ final class ExpectedAlarms {
                   band-%1$d: {topic: 'fleet/#', raise: 'payload.speed > 70', clear: 'payload.speed < 30'}
                   long-%1$d: {topic: 'fleet/#', raise: 'payload.speed > 50', for: %2$d}
                   %3$szone-%1$d: {topic: 'fleet/#', collection: a, raise: 'payload.speed > 50 && has(geofence.tier)'}
-                """
-                .formatted(version, FOR_SECONDS, hasCollection ? "" : "# ");
+                """.formatted(version, FOR_SECONDS, hasCollection ? "" : "# ");
     }
 
     /**

@@ -181,8 +181,7 @@ class TrackerSimulationTest {
     void shouldReportTheSameEventsForADisturbedVanAsForAnUndisturbedVan(long seed) throws Exception {
         System.out.println("TrackerSimulationTest: seed " + seed);
         random.setSeed(seed);
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections:
                   a: {geofences: {stages: [{categories: [site]}]}, distance: 100, hysteresis: 0, max-speed: 150}
                 alarms: {fast: {topic: 'fleet/#', raise: 'payload.speed > 50'}}

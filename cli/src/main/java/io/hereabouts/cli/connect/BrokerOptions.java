@@ -94,9 +94,11 @@ final class BrokerOptions {
 
     private static List<TopicFilter> filters(String option, List<String> texts) throws InputException {
         // The client library also checks the syntax of a shared subscription.
-        return InputException.checked(option + ": ", () -> texts.stream()
-                .map(text -> TopicFilter.parse(MqttTopicFilter.of(text).toString()))
-                .toList());
+        return InputException.checked(
+                option + ": ",
+                () -> texts.stream()
+                        .map(text -> TopicFilter.parse(MqttTopicFilter.of(text).toString()))
+                        .toList());
     }
 
     private static URI parse(String text) throws InputException {

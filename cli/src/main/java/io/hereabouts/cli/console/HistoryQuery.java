@@ -79,15 +79,13 @@ abstract class HistoryQuery implements Callable<Integer> {
         // Later pages would repeat the warnings, with other numbers.
         page.path("warnings").forEach(warning -> findings.warn(warning.asText()));
         PrintWriter out = spec.commandLine().getOut();
-        Export export =
-                switch (chosen) {
-                    case "table" -> new HistoryTable(listing, page, range, now.getZone(), out);
-                    case "json" -> new JsonExport(listing, page, out);
-                    case "csv" -> Export.csv(listing, page, out);
-                    case "gpx" -> gpx(out);
-                    default ->
-                        throw new InputException("--format is '" + chosen + "', expected table, json, csv or gpx");
-                };
+        Export export = switch (chosen) {
+            case "table" -> new HistoryTable(listing, page, range, now.getZone(), out);
+            case "json" -> new JsonExport(listing, page, out);
+            case "csv" -> Export.csv(listing, page, out);
+            case "gpx" -> gpx(out);
+            default -> throw new InputException("--format is '" + chosen + "', expected table, json, csv or gpx");
+        };
         export.write(page.path(listing.member()).valueStream().toList());
         while (page.hasNonNull("next") && !out.checkError()) {
             parameter("after", page.path("next").asText());

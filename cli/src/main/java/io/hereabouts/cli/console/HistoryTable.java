@@ -68,14 +68,13 @@ final class HistoryTable implements Export {
         if (count > 0) {
             table.lines().forEach(out::println);
         }
-        String found =
-                switch (listing) {
-                    case TRACK -> Plural.of(count, "fix", "fixes");
-                    case VISITS -> Plural.of(count, "visit", "visits");
-                    case ENTITIES -> Plural.entities(count);
-                    case SERIES -> Plural.of(count, "step", "steps");
-                    case EVENTS -> Plural.of(count, "event", "events");
-                };
+        String found = switch (listing) {
+            case TRACK -> Plural.of(count, "fix", "fixes");
+            case VISITS -> Plural.of(count, "visit", "visits");
+            case ENTITIES -> Plural.entities(count);
+            case SERIES -> Plural.of(count, "step", "steps");
+            case EVENTS -> Plural.of(count, "event", "events");
+        };
         out.println(found + " from " + times.format(range.from()) + " to " + times.format(range.to()));
     }
 

@@ -38,13 +38,11 @@ public final class Demo {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     /** The descriptor that selects the detectors in the central zone. */
-    static final String ONE_STAGE =
-            """
+    static final String ONE_STAGE = """
             {"stages": [{"references": ["zone/1"], "categories": ["detector"], "where": {"relation": "coveredBy"}}]}""";
 
     /** The descriptor that selects the detectors within 40 m of the major roads that cross the central zone. */
-    static final String TWO_STAGES =
-            """
+    static final String TWO_STAGES = """
             {"stages": [
               {"references": ["zone/1"], "categories": ["road/major"], "where": {"relation": "crosses"}},
               {"from": [0], "categories": ["detector"], "where": {"relation": "dwithin", "distance": 40}}
@@ -52,8 +50,7 @@ public final class Demo {
             "select": [1]}""";
 
     /** The descriptor that selects the detectors within 400 m of the central zone, but outside it. */
-    static final String BOOLEAN =
-            """
+    static final String BOOLEAN = """
             {"stages": [
               {"references": ["zone/1"],
                "categories": ["detector"],

@@ -49,10 +49,11 @@ final class DemoRoadworks {
             print.accept(String.format("%-12s %-18s %s", bus.id, message.getTopic(), "is near"));
         }));
         clients.values().stream()
-                .map(client -> client.connect().thenCompose(connected -> client.subscribeWith()
-                        .topicFilter("roadworks/#")
-                        .qos(MqttQos.AT_MOST_ONCE)
-                        .send()))
+                .map(client -> client.connect()
+                        .thenCompose(connected -> client.subscribeWith()
+                                .topicFilter("roadworks/#")
+                                .qos(MqttQos.AT_MOST_ONCE)
+                                .send()))
                 .toList()
                 .forEach(CompletableFuture::join);
     }

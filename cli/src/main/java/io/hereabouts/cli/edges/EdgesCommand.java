@@ -30,8 +30,10 @@ public final class EdgesCommand {
         @Override
         int ask(Edges edges, Findings findings) {
             List<EdgeSummary> all = edges.summaries();
-            return findings.report(all, lines(all), all.stream().allMatch(edge -> edge.reasons()
-                    .isEmpty()));
+            return findings.report(
+                    all,
+                    lines(all),
+                    all.stream().allMatch(edge -> edge.reasons().isEmpty()));
         }
     }
 

@@ -122,13 +122,12 @@ public final class ExplainCommand implements Callable<Integer> {
 
     private List<String> lines(Answer answer) {
         Verdict verdict = answer.verdict();
-        String label =
-                switch (verdict.outcome()) {
-                    case DELIVERED -> "Yes: ";
-                    case QUEUED -> "Later: ";
-                    case UNKNOWN -> "Cannot tell: ";
-                    case NOT_DELIVERED -> "No: ";
-                };
+        String label = switch (verdict.outcome()) {
+            case DELIVERED -> "Yes: ";
+            case QUEUED -> "Later: ";
+            case UNKNOWN -> "Cannot tell: ";
+            case NOT_DELIVERED -> "No: ";
+        };
         List<String> lines = new ArrayList<>(List.of(label + verdict.reason()));
         verdict.notes().forEach(note -> lines.add("  - " + note));
         if (answer.deviceRule() != null) {

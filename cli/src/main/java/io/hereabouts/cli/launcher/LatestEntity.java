@@ -33,8 +33,9 @@ public final class LatestEntity {
         Map<String, Optional<PhysicalEntity>> latest = new HashMap<>();
         try (TopicReader reader = TopicReader.open(kafka.committedConsumer("hereabouts-latest-entity"))) {
             reader.assign(topics.entities());
-            reader.endOffsets().forEach((partition, end) -> reader.consumer()
-                    .seek(partition, Math.max(reader.consumer().position(partition), end - WINDOW)));
+            reader.endOffsets()
+                    .forEach((partition, end) -> reader.consumer()
+                            .seek(partition, Math.max(reader.consumer().position(partition), end - WINDOW)));
             reader.readToEnd(record -> {
                 String id = new String(record.key(), StandardCharsets.UTF_8);
                 latest.put(id, entity(id, record.value()));

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class StateValuesTest {
 
-    private static final String PAYLOADS =
-            """
+    private static final String PAYLOADS = """
             [{"topic": "lwt", "time": "2026-05-01T12:00:00Z", "encoding": "text", "payload": "Online"},
              {"topic": "a", "time": "2026-05-04T11:55:00Z", "encoding": "json",
               "payload": {"free": 400, "fault": "E1", "gate": {"in": 1}}},

@@ -57,7 +57,8 @@ public final class RecordMapper {
      *
      * @param problem why the record, or the first bad item of {@code each}, gave no publication; null if all is well
      */
-    public record Result(List<Mapped> publications, @Nullable BadLineException problem) {}
+    public record Result(
+            List<Mapped> publications, @Nullable BadLineException problem) {}
 
     /** Creates a mapper with a mapping from {@link RowMapping#parseForRecords}. */
     public RecordMapper(RowMapping mapping, UserPropertyNames names) {

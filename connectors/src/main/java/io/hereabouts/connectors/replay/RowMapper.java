@@ -88,14 +88,13 @@ final class RowMapper {
         Derivation derivation = mapping.shared().derive(input);
         Result result = new Result();
         for (Problem problem : derivation.problems()) {
-            Kind kind =
-                    switch (problem.key()) {
-                        case "to" -> Kind.TOPIC;
-                        case "entity" -> Kind.ENTITY;
-                        case "geofence" -> Kind.GEOFENCE;
-                        case "expires" -> Kind.TIME;
-                        default -> Kind.PAYLOAD;
-                    };
+            Kind kind = switch (problem.key()) {
+                case "to" -> Kind.TOPIC;
+                case "entity" -> Kind.ENTITY;
+                case "geofence" -> Kind.GEOFENCE;
+                case "expires" -> Kind.TIME;
+                default -> Kind.PAYLOAD;
+            };
             result.refuse(problem.index(), kind, problem.key() + ": " + problem.reason());
         }
         for (Derived derived : derivation.publications()) {

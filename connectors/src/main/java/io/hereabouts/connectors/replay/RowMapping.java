@@ -35,8 +35,7 @@ public record RowMapping(
     /** JSON may be indented with tabs, which YAML does not allow. */
     private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
 
-    private static final String GPX_DEFAULTS =
-            """
+    private static final String GPX_DEFAULTS = """
             {"entity": "{/file}/{/track}", "to": "tracks/{/file}/{/track}",
              "time": "/time", "time-format": "iso", "time-zone": "UTC",
              "location": {"lon": "/lon", "lat": "/lat"},

@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
  *     fixed schema id that Hereabouts has assigned to the envelope.
  */
 public record SinkConfig(
-        String id, Subscriber subscriber, UserTopic topic, Format format, @Nullable RegistryClient registry)
-        implements ConnectorConfig {
+        String id,
+        Subscriber subscriber,
+        UserTopic topic,
+        Format format,
+        @Nullable RegistryClient registry) implements ConnectorConfig {
 
     /** The format of the value of the Kafka records that a sink writes. */
     public enum Format {

@@ -42,12 +42,11 @@ record SinkRecords(
         // A publisher must not be able to forge these headers by sending user properties with the same names.
         headers.remove("mqtt-topic").remove("content-type");
         headers.add("mqtt-topic", utf8(envelope.getTopic()));
-        String contentType =
-                switch (format) {
-                    case RAW -> envelope.getContentType();
-                    case JSON -> "application/json";
-                    case AVRO -> null;
-                };
+        String contentType = switch (format) {
+            case RAW -> envelope.getContentType();
+            case JSON -> "application/json";
+            case AVRO -> null;
+        };
         if (contentType != null) {
             headers.add("content-type", utf8(contentType));
         }

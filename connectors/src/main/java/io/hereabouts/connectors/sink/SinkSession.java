@@ -130,12 +130,13 @@ final class SinkSession implements AutoCloseable {
                     .build();
         }
         return Mqtt5Subscribe.builder()
-                .addSubscriptions(given.getSubscriptions().stream().map(subscription -> subscription
-                        .extend()
-                        .topicFilter(subscription.getTopicFilter())
-                        .qos(MqttQos.AT_LEAST_ONCE)
-                        .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
-                        .build()))
+                .addSubscriptions(given.getSubscriptions().stream()
+                        .map(subscription -> subscription
+                                .extend()
+                                .topicFilter(subscription.getTopicFilter())
+                                .qos(MqttQos.AT_LEAST_ONCE)
+                                .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
+                                .build()))
                 .userProperties(properties)
                 .build();
     }

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 abstract class InMemoryReplay {
 
-    static final String MAPPING =
-            """
+    static final String MAPPING = """
             {"entity": "mq/{/mq}", "to": "sensors/{/mq}/traffic", "time": "{/tag} {/stunde}",
              "time-format": "dd.MM.yyyy H", "time-zone": "Europe/Berlin",
              "fields": {"time": "event_time", "q": "/q", "v": "/v", "ort": "/ort"},

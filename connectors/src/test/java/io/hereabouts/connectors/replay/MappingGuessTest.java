@@ -20,16 +20,12 @@ class MappingGuessTest {
 
     @Test
     void shouldTakeTheVehicleAndNotItsRouteAsTheEntity() throws IOException {
-        MappingGuess guess = guess(
-                "buses.csv",
-                """
+        MappingGuess guess = guess("buses.csv", """
                 route_id,vehicle_id,timestamp,speed,latitude,longitude
                 1,2619,2017-03-21T00:00:31-05:00,17.4,30.19,-97.77
                 """);
 
-        assertThat(guess.json())
-                .isEqualTo(
-                        """
+        assertThat(guess.json()).isEqualTo("""
                         {
                           "entity": "vehicle/{/vehicle_id}",
                           "to": "vehicle/{/vehicle_id}",

@@ -190,8 +190,9 @@ class ReplayFailureTest extends InMemoryReplay {
 
         assertThat(report.sent()).isEqualTo(2);
         assertThat(bad)
-                .satisfiesExactly(text -> assertThat(text).startsWith("empty.csv is empty"), text -> assertThat(text)
-                        .startsWith("broken.csv.gz cannot be read after line 2"));
+                .satisfiesExactly(
+                        text -> assertThat(text).startsWith("empty.csv is empty"),
+                        text -> assertThat(text).startsWith("broken.csv.gz cannot be read after line 2"));
     }
 
     @Test

@@ -75,8 +75,9 @@ class ReplayTest extends InMemoryReplay {
                         new LonLat(13.4, 52.5, 0f, true, null), null, null, new LonLat(0.0, 51.5, 0f, true, null));
         assertThat(report.warnings()).isEqualTo(Map.of("no_fix", 1L));
         assertThat(bad)
-                .satisfiesExactly(line -> assertThat(line).contains(":4 ", "/y has no value"), line -> assertThat(line)
-                        .contains(":5 ", "latitude 113.4 are not degrees"));
+                .satisfiesExactly(
+                        line -> assertThat(line).contains(":4 ", "/y has no value"),
+                        line -> assertThat(line).contains(":5 ", "latitude 113.4 are not degrees"));
     }
 
     @Test
@@ -109,8 +110,7 @@ class ReplayTest extends InMemoryReplay {
 
     @Test
     void shouldGiveEqualLinesOtherPublicationIdsIfTheHeaderOrTheFileNameChangesTheirMeaning() throws Exception {
-        String mapping =
-                """
+        String mapping = """
                 {"entity": "gate", "to": "gate", "time": "{/day} {/hour}", "time-format": "yyyy-MM-dd H",
                  "time-zone": "UTC", "fields": {"in": "/in"}, "file": {"name": "(?<day>.{10}).*"}}""";
 
@@ -125,8 +125,7 @@ class ReplayTest extends InMemoryReplay {
     void shouldReadNdjsonWithFieldsPointersAndTheNameOfTheFile() throws Exception {
         Path file = directory.resolve("sensors-42.ndjson.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-            out.write(
-                    """
+            out.write("""
                     {"at": 1700000001, "data": {"speed": 57.10, "unit": "km/h", "tags": [1, 2]}, "n": 1}
                     {"at": 1700000000.5, "data": {"speed": null}, "id": "of the line"}
                     {"at": 1700000002, "data": {"speed": "57"}}
@@ -135,13 +134,9 @@ class ReplayTest extends InMemoryReplay {
                     {"at": 1, "at": 2}
                     {"at": {"t": 1}}
                     {"at": 170000000
-                    """
-                            .getBytes(StandardCharsets.UTF_8));
+                    """.getBytes(StandardCharsets.UTF_8));
         }
-        ReplayReport report = run(
-                config(
-                        file,
-                        """
+        ReplayReport report = run(config(file, """
                 {"entity": "s/{/id}", "to": "t/{/id}", "time": "/at", "time-format": "epoch-seconds",
                  "fields": {"time": "event_time", "id": "/id", "speed": "/data/speed",
                             "unit": "/data/unit", "tags": "/data/tags"},
@@ -167,10 +162,7 @@ class ReplayTest extends InMemoryReplay {
     void shouldReadOtherEncodingsAndHeaders() throws Exception {
         Path file = directory.resolve("latin.csv");
         Files.writeString(file, "Köln\t1700000000\t5\n", Charset.forName("ISO-8859-1"));
-        run(
-                config(
-                        file,
-                        """
+        run(config(file, """
                 {"entity": "{/ort}", "to": "t", "time": "/at", "time-format": "epoch-seconds",
                  "fields": {"ort": "/ort", "n": "/n"}, "qos": 0,
                  "file": {"separator": "\\t", "encoding": "ISO-8859-1", "header": ["ort", "at", "n"]}}"""));
@@ -205,8 +197,7 @@ class ReplayTest extends InMemoryReplay {
 
     @Test
     void shouldEvaluateExpressionsAccuracyAndWhen() throws Exception {
-        String mapping =
-                """
+        String mapping = """
                 entity: 'van/{/id}'
                 to: vans
                 time: /at

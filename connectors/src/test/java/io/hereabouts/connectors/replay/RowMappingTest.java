@@ -33,8 +33,7 @@ class RowMappingTest {
 
     @Test
     void shouldReadYamlAndJsonAlike() throws Exception {
-        String file =
-                """
+        String file = """
                 {"separator": "\\t", "quote": "'", "encoding": "ISO-8859-1", "decimal": ",", "header": ["a"]}""";
         String json = "{\n\t\"entity\": \"e\", \"to\": \"t\", \"time\": \"/a\", \"qos\": 0, \"file\": " + file + "}";
 
@@ -62,8 +61,7 @@ class RowMappingTest {
 
     @Test
     void shouldReportEverythingThatIsWrongAtOnce() {
-        InvalidDocumentException e = refused(
-                """
+        InvalidDocumentException e = refused("""
                 entity: '{/id'
                 to: 't/#'
                 time-zone: Europe/Berln
@@ -112,8 +110,9 @@ class RowMappingTest {
                 "file: {name: '[(?<a>]'}|file.name: '[(?<a>]' is not a regular expression",
             })
     void shouldNameTheKeyOfWhatItRefuses(String text, String problem) {
-        assertThat(refused(text).problems()).map(Object::toString).anySatisfy(line -> assertThat(line)
-                .startsWith("line 1: " + problem));
+        assertThat(refused(text).problems())
+                .map(Object::toString)
+                .anySatisfy(line -> assertThat(line).startsWith("line 1: " + problem));
     }
 
     @ParameterizedTest

@@ -51,7 +51,8 @@ public final class Explainer {
     public record Asker(Edges edges, Optional<String> user, Disclosure disclosure) {}
 
     /** The response of a client's edge: either a diagnosis, or the failure that prevented it. */
-    private record EdgeReport(Optional<Diagnosis> diagnosis, @Nullable HttpStatusException failure) {}
+    private record EdgeReport(
+            Optional<Diagnosis> diagnosis, @Nullable HttpStatusException failure) {}
 
     private final Explanation.Stack stack;
     private final World world;

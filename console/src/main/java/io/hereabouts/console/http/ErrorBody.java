@@ -12,4 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param field the parameter or field whose value is invalid; null if the error names none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record ErrorBody(String error, ErrorCode code, @Nullable String path, @Nullable String field) {}
+record ErrorBody(
+        String error,
+        ErrorCode code,
+        @Nullable String path,
+        @Nullable String field) {}

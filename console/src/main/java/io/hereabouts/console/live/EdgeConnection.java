@@ -91,9 +91,11 @@ final class EdgeConnection implements AutoCloseable {
     /** Converts the header {@code Authorization} into the credentials of a CONNECT; empty for an anonymous caller. */
     static Optional<Mqtt5SimpleAuth> credentials(@Nullable String authorization) {
         Credentials credentials = HttpAuthenticator.credentials(authorization);
-        return Request.parsed("Authorization", () -> credentials
-                .password()
-                .map(password -> MqttCredentials.of(credentials.user().orElse(null), password)));
+        return Request.parsed(
+                "Authorization",
+                () -> credentials
+                        .password()
+                        .map(password -> MqttCredentials.of(credentials.user().orElse(null), password)));
     }
 
     String id() {

@@ -156,8 +156,9 @@ public final class LiveApi implements AutoCloseable {
         Long seconds = asked.expiryInterval();
         Mqtt5Publish publish = seconds == null
                 ? builder.build()
-                : Request.parsed("expiryInterval", () -> builder.messageExpiryInterval(seconds)
-                        .build());
+                : Request.parsed(
+                        "expiryInterval",
+                        () -> builder.messageExpiryInterval(seconds).build());
         publishers.publish(request.caller().owner(), request.authorization(), publish);
         return null;
     }

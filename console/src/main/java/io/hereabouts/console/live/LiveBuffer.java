@@ -237,10 +237,10 @@ final class LiveBuffer {
         Map<String, Thing> things = new LinkedHashMap<>();
         newFixes.forEach(
                 (id, fix) -> things.put(id, Thing.of(id, fix, fix.isOfEntity() ? places.apply(id) : Optional.empty())));
-        newPayloads.forEach(
-                (key, payload) -> things.computeIfAbsent(key.thing(), id -> Thing.of(id, null, places.apply(id)))
-                        .payloads()
-                        .add(PayloadJson.of(payload)));
+        newPayloads.forEach((key, payload) -> things.computeIfAbsent(
+                        key.thing(), id -> Thing.of(id, null, places.apply(id)))
+                .payloads()
+                .add(PayloadJson.of(payload)));
         batch.things().addAll(things.values());
         return batch;
     }

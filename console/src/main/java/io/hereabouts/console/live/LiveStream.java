@@ -48,7 +48,8 @@ final class LiveStream {
         }
     }
 
-    private record Subscribed(String type, String client, @Nullable String reason) {}
+    private record Subscribed(
+            String type, String client, @Nullable String reason) {}
 
     private record Notice(String type, @Nullable String reason) {}
 

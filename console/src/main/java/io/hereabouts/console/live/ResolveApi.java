@@ -77,7 +77,9 @@ public final class ResolveApi {
             List<EntityFeature> references,
             List<EntityFeature> features) {}
 
-    private record Asked(@Nullable Map<String, String> properties, @Nullable String location) {}
+    private record Asked(
+            @Nullable Map<String, String> properties,
+            @Nullable String location) {}
 
     private record Checked(@Nullable Geometry area, boolean checkedAgainstWorld) {}
 

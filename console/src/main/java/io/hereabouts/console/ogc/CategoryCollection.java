@@ -57,9 +57,11 @@ final class CategoryCollection extends FeatureCollection {
     static SortedMap<String, FeatureCollection> allOf(Iterable<PhysicalEntity> entities) {
         SortedMap<String, CategoryCollection> byId = new TreeMap<>();
         for (PhysicalEntity entity : entities) {
-            entity.categories().stream().map(Category::topLevel).distinct().forEach(top -> byId.computeIfAbsent(
-                            idOf(top), id -> new CategoryCollection(top))
-                    .add(entity));
+            entity.categories().stream()
+                    .map(Category::topLevel)
+                    .distinct()
+                    .forEach(top -> byId.computeIfAbsent(idOf(top), id -> new CategoryCollection(top))
+                            .add(entity));
         }
         return Collections.unmodifiableSortedMap(byId);
     }

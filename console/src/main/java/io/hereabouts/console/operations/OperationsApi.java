@@ -45,7 +45,10 @@ public final class OperationsApi implements AutoCloseable {
             @Nullable String payload,
             @Nullable String publisher) {}
 
-    private record EdgeList(List<EdgeSummary> edges, List<EdgeSummary.Field> fieldEdges, @Nullable String next) {}
+    private record EdgeList(
+            List<EdgeSummary> edges,
+            List<EdgeSummary.Field> fieldEdges,
+            @Nullable String next) {}
 
     private final Explainer explainer;
     private final TopicFollower leases;
@@ -82,9 +85,13 @@ public final class OperationsApi implements AutoCloseable {
             return page(
                     "subscriptions", edges(request).subscriptions(client.isEmpty() ? null : client, request.paging()));
         });
-        routes.add(GET, "/api/clients/{id}", ADMINISTER, request -> edges(request)
-                .diagnose(request.http().pathParam("id"), Map.of())
-                .client());
+        routes.add(
+                GET,
+                "/api/clients/{id}",
+                ADMINISTER,
+                request -> edges(request)
+                        .diagnose(request.http().pathParam("id"), Map.of())
+                        .client());
         routes.add(POST, "/api/clients/{id}/disconnect", ADMINISTER, request -> {
             edges(request).disconnect(request.http().pathParam("id"));
             return null;

@@ -47,7 +47,12 @@ public final class RoutersApi implements AutoCloseable {
         }
     }
 
-    private record Group(String state, long lag, long routed, List<Router> routers, @Nullable String next) {}
+    private record Group(
+            String state,
+            long lag,
+            long routed,
+            List<Router> routers,
+            @Nullable String next) {}
 
     private final ConsoleConfig config;
     private final Admin admin;

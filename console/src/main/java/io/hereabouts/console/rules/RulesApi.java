@@ -77,14 +77,16 @@ public final class RulesApi implements AutoCloseable {
      * @param replaced the version that was the newest before; null if there was none
      * @param pending the processes that do not use {@code version} yet
      */
-    private record Applied(long version, boolean changed, @Nullable Version replaced, List<Follower> pending) {}
+    private record Applied(
+            long version, boolean changed, @Nullable Version replaced, List<Follower> pending) {}
 
     /** Computes the new text from the newest version. It is called again if another change comes first. */
     private interface Edit {
         String apply(RulesVersion newest) throws RefusedRulesException;
     }
 
-    private record Versions(List<Version> versions, @Nullable String next) {}
+    private record Versions(
+            List<Version> versions, @Nullable String next) {}
 
     private final ConsoleConfig config;
     private final RuleCosts costs;

@@ -51,8 +51,9 @@ public final class PayloadJson {
                 .objectNode()
                 .put("topic", last.getTopic())
                 .put("time", Timestamps.format(last.getTime()));
-        last.getFieldTimes().forEach(field -> json.withObjectProperty("fieldTimes")
-                .put(field.getName(), Timestamps.format(field.getTime())));
+        last.getFieldTimes()
+                .forEach(field ->
+                        json.withObjectProperty("fieldTimes").put(field.getName(), Timestamps.format(field.getTime())));
         ByteBuffer bytes = last.getPayload();
         if (bytes == null) {
             return json.put("encoding", "omitted").putNull("payload");

@@ -243,7 +243,8 @@ final class PlaceIndex {
      * @param metres the distance if {@code isExact}, or else a lower bound of the distance
      * @param entity null if the entry is for the node itself
      */
-    private record Pending(double metres, PlaceIndex node, @Nullable StateRow entity, boolean isExact) {
+    private record Pending(
+            double metres, PlaceIndex node, @Nullable StateRow entity, boolean isExact) {
 
         static final Comparator<Pending> ORDER = Comparator.comparingDouble(Pending::metres)
                 .thenComparing(Pending::isExact)

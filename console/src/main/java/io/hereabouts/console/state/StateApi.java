@@ -30,7 +30,10 @@ public final class StateApi {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private record Forget(@Nullable List<@Nullable String> entities, @Nullable String prefix, boolean history) {}
+    private record Forget(
+            @Nullable List<@Nullable String> entities,
+            @Nullable String prefix,
+            boolean history) {}
 
     private final LatestState state;
     private final PastStates past;
@@ -148,8 +151,10 @@ public final class StateApi {
             throw new HttpStatusException(
                     400, "entities: has " + given.size() + " ids, the limit is " + QueryParser.MAX_LIMIT);
         }
-        return Request.parsed("entities", () -> given.stream()
-                .map(id -> EntityId.of(Objects.requireNonNullElse(id, "")))
-                .toList());
+        return Request.parsed(
+                "entities",
+                () -> given.stream()
+                        .map(id -> EntityId.of(Objects.requireNonNullElse(id, "")))
+                        .toList());
     }
 }

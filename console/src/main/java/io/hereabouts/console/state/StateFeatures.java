@@ -28,19 +28,23 @@ final class StateFeatures {
             physical.categories().forEach(category -> categories.add(category.path()));
         }
         ArrayNode geofences = properties.putArray("geofences");
-        entity.geofences().forEach(each -> geofences
-                .addObject()
-                .put("collection", each.collection())
-                .put("geofence", each.geofence())
-                .put("since", Timestamps.format(each.since())));
+        entity.geofences()
+                .forEach(each -> geofences
+                        .addObject()
+                        .put("collection", each.collection())
+                        .put("geofence", each.geofence())
+                        .put("since", Timestamps.format(each.since())));
         ArrayNode alarms = properties.putArray("alarms");
-        entity.alarms().forEach(each -> alarms.addObject()
-                .put("rule", each.rule())
-                .put("geofence", each.geofence())
-                .put("since", Timestamps.format(each.since())));
-        entity.payloads().read().ifPresent(all -> properties
-                .putArray("payloads")
-                .addAll(all.stream().map(PayloadJson::of).toList()));
+        entity.alarms()
+                .forEach(each -> alarms.addObject()
+                        .put("rule", each.rule())
+                        .put("geofence", each.geofence())
+                        .put("since", Timestamps.format(each.since())));
+        entity.payloads()
+                .read()
+                .ifPresent(all -> properties
+                        .putArray("payloads")
+                        .addAll(all.stream().map(PayloadJson::of).toList()));
         return feature;
     }
 

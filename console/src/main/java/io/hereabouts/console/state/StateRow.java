@@ -45,7 +45,11 @@ final class StateRow {
      * @param since the time when the entity entered, in epoch milliseconds
      * @param isMoving whether the geofence follows a moving entity; null in a record of version 4.0.0
      */
-    record Presence(String collection, String geofence, long since, @Nullable Boolean isMoving) {}
+    record Presence(
+            String collection,
+            String geofence,
+            long since,
+            @Nullable Boolean isMoving) {}
 
     /**
      * An alarm that is raised for the entity.

@@ -106,18 +106,20 @@ final class TileEncoder {
     private static List<Candidate> candidates(WorldIndex world, Tile tile, Envelope clip, Set<Category> hidden) {
         List<Candidate> candidates = new ArrayList<>();
         Map<Category, Boolean> shown = new HashMap<>();
-        world.near(tile.toDegrees(clip), entity -> entity.categories().stream()
-                .filter(own ->
-                        shown.computeIfAbsent(own, unused -> hidden.stream().noneMatch(each -> each.selects(own))))
-                // A building that is also a shop or a school is drawn as a building.
-                .min(Comparator.comparing(own -> !BUILDING.selects(own)))
-                .map(category -> new Candidate(
-                        entity,
-                        category,
-                        entity.geometry().getDimension(),
-                        tile.toPixels(entity.geometry().getEnvelopeInternal())))
-                .filter(candidate -> candidate.dimension() == 0 || candidate.size() > TOLERANCE)
-                .ifPresent(candidates::add));
+        world.near(
+                tile.toDegrees(clip),
+                entity -> entity.categories().stream()
+                        .filter(own -> shown.computeIfAbsent(
+                                own, unused -> hidden.stream().noneMatch(each -> each.selects(own))))
+                        // A building that is also a shop or a school is drawn as a building.
+                        .min(Comparator.comparing(own -> !BUILDING.selects(own)))
+                        .map(category -> new Candidate(
+                                entity,
+                                category,
+                                entity.geometry().getDimension(),
+                                tile.toPixels(entity.geometry().getEnvelopeInternal())))
+                        .filter(candidate -> candidate.dimension() == 0 || candidate.size() > TOLERANCE)
+                        .ifPresent(candidates::add));
         candidates.sort(Comparator.comparingInt(Candidate::dimension)
                 .thenComparingDouble(Candidate::size)
                 .reversed());

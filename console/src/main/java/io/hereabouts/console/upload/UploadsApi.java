@@ -47,7 +47,8 @@ public final class UploadsApi implements AutoCloseable {
     private static final int MAX_CATEGORIES = 20;
     private static final String LAYER = "layer";
 
-    private record Announcement(@Nullable String name, @Nullable Long size) {}
+    private record Announcement(
+            @Nullable String name, @Nullable Long size) {}
 
     private record Begun(String id) {}
 
@@ -107,8 +108,11 @@ public final class UploadsApi implements AutoCloseable {
     public void addTo(Routes routes) {
         Permission write = Permission.WRITE_WORLD;
         routes.add(HandlerType.POST, "/api/uploads", write, this::begin);
-        routes.add(HandlerType.GET, "/api/uploads/{id}", write, request -> upload(request)
-                .progress());
+        routes.add(
+                HandlerType.GET,
+                "/api/uploads/{id}",
+                write,
+                request -> upload(request).progress());
         routes.add(HandlerType.PATCH, "/api/uploads/{id}", write, request -> {
             String offset = request.parameters().getOrDefault("offset", "0");
             upload(request).append(Request.number("offset", offset, Upload.MAX_BYTES), request.bytes());

@@ -40,11 +40,13 @@ public final class EntitiesApi {
     private static final int MAX_TEXT = 256;
     private static final int MAX_RADIUS = 10_000;
 
-    private record Summary(long version, long entities, @Nullable List<Double> bbox, List<Count> categories) {}
+    private record Summary(
+            long version, long entities, @Nullable List<Double> bbox, List<Count> categories) {}
 
     private record Count(String name, long count) {}
 
-    private record Matches(int total, List<Match> entities, @Nullable String next) {}
+    private record Matches(
+            int total, List<Match> entities, @Nullable String next) {}
 
     /**
      * An entity in the result of a text search.
@@ -52,11 +54,19 @@ public final class EntitiesApi {
      * @param matched the property that contains a search word, as {@code key=value}; null if the id and the name
      *     contain all words, or if no property matches
      */
-    private record Match(String id, List<String> categories, @Nullable String name, @Nullable String matched) {}
+    private record Match(
+            String id,
+            List<String> categories,
+            @Nullable String name,
+            @Nullable String matched) {}
 
-    private record Found(int total, List<Surroundings.Hit> entities, @Nullable String next) {}
+    private record Found(
+            int total,
+            List<Surroundings.Hit> entities,
+            @Nullable String next) {}
 
-    private record Places(List<Clusters.Cluster> clusters, @Nullable String next) {}
+    private record Places(
+            List<Clusters.Cluster> clusters, @Nullable String next) {}
 
     private final WorldModel world;
     private final IndexedWorld indexed;

@@ -107,9 +107,11 @@ public record EntityFeature(
         require(
                 list.isArray() && !list.isEmpty() && list.valueStream().allMatch(JsonNode::isTextual),
                 "categories: expected a list of at least one string");
-        return Request.parsed("categories", () -> list.valueStream()
-                .map(each -> Category.of(each.asText()))
-                .collect(Collectors.toCollection(TreeSet::new)));
+        return Request.parsed(
+                "categories",
+                () -> list.valueStream()
+                        .map(each -> Category.of(each.asText()))
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     private static EntityProperties properties(JsonNode object) {

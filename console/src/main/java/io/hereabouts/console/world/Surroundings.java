@@ -74,11 +74,13 @@ final class Surroundings {
                 .findFirst()
                 .orElseGet(() -> new Envelope(position));
         List<Measured> found = new ArrayList<>();
-        world.near(reach, entity -> entity.categories().stream()
-                .filter(own -> hidden.stream().noneMatch(each -> each.selects(own)))
-                .findFirst()
-                .flatMap(category -> measure(entity, category))
-                .ifPresent(found::add));
+        world.near(
+                reach,
+                entity -> entity.categories().stream()
+                        .filter(own -> hidden.stream().noneMatch(each -> each.selects(own)))
+                        .findFirst()
+                        .flatMap(category -> measure(entity, category))
+                        .ifPresent(found::add));
         return found.stream()
                 .sorted(Comparator.comparingInt((Measured each) ->
                                 each.hit().contains() ? -1 : each.hit().dimension())

@@ -256,14 +256,12 @@ class LoginsTest {
     }
 
     private Path writeSecurityFile(String passwordHash) throws IOException {
-        String yaml =
-                """
+        String yaml = """
                 users:
                   ann: {password: '%1$s', roles: [reader]}
                   bob: {password: '%1$s', roles: [reader]}
                 roles: {reader: {permissions: [read-world]}}
-                """
-                        .formatted(passwordHash);
+                """.formatted(passwordHash);
         return Files.move(
                 Files.writeString(directory.resolve("next"), yaml),
                 directory.resolve("security.yaml"),

@@ -16,10 +16,7 @@ class PostedPayloadTest {
     private static final String FORM = "application/x-www-form-urlencoded; charset=UTF-8";
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     id=007&lat=52.5             | {"id":"007","lat":"52.5"}
                     name=K%C3%B6ln+Hbf&on&x=a=b | {"name":"Köln Hbf","on":"","x":"a=b"}
                     wifi=a&n=1&wifi=b           | {"wifi":["a","b"],"n":"1"}

@@ -80,10 +80,7 @@ class DocumentsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     4,4,6,6           | diagonal moving
                     7,1,9,3           | moving
                     4,4,-10,6,6,10    | diagonal moving

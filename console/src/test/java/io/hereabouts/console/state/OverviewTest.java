@@ -117,13 +117,17 @@ class OverviewTest {
         }
         publish("small", fix(1, 2), "{\"speed\": 7}");
 
-        new InputLimits(Duration.ofSeconds(5), 2L << 30).check(() -> assertThat(overview("", false, EARTH, 0, true)
-                        .at("/markers/1999/properties/value")
-                        .asInt())
-                .isEqualTo(7));
-        new InputLimits(Duration.ofSeconds(1), 16L << 20).check(() -> assertThat(PastStates.unrecordedTopic(
-                        table.visibleIn(EntityScope.ALL), new EntityPattern("", true), List.of(TopicFilter.parse("+"))))
-                .isEmpty());
+        new InputLimits(Duration.ofSeconds(5), 2L << 30)
+                .check(() -> assertThat(overview("", false, EARTH, 0, true)
+                                .at("/markers/1999/properties/value")
+                                .asInt())
+                        .isEqualTo(7));
+        new InputLimits(Duration.ofSeconds(1), 16L << 20)
+                .check(() -> assertThat(PastStates.unrecordedTopic(
+                                table.visibleIn(EntityScope.ALL),
+                                new EntityPattern("", true),
+                                List.of(TopicFilter.parse("+"))))
+                        .isEmpty());
     }
 
     @Test
@@ -205,9 +209,10 @@ class OverviewTest {
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
 
         assertThat(Request.JSON.writeValueAsBytes(overview).length).isLessThan(500_000);
-        assertThat(overview.at("/crowd/cells")).hasSizeGreaterThan(4_000).allSatisfy(cell -> assertThat(
-                        cell.get(5).asDouble())
-                .isCloseTo(100 * cell.get(0).asDouble(), within(2.0)));
+        assertThat(overview.at("/crowd/cells"))
+                .hasSizeGreaterThan(4_000)
+                .allSatisfy(cell -> assertThat(cell.get(5).asDouble())
+                        .isCloseTo(100 * cell.get(0).asDouble(), within(2.0)));
     }
 
     @Test

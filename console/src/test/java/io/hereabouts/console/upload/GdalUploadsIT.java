@@ -36,8 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the uploads that GDAL reads. GDAL must be installed, and also writes the test files. */
 final class GdalUploadsIT {
 
-    private static final String STOPS =
-            """
+    private static final String STOPS = """
             {"type": "FeatureCollection", "features": [
               {"type": "Feature", "properties": {"name": "Große Straße"},
                "geometry": {"type": "Point", "coordinates": [13.4, 52.5]}},
@@ -178,18 +177,16 @@ final class GdalUploadsIT {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .configureBlocking(false);
-            String kml =
-                    """
+            String kml = """
                     <kml xmlns="http://www.opengis.net/kml/2.2"><Document>
                       <NetworkLink><Link><href>URL</href></Link></NetworkLink>
                       <NetworkLink><Link><href>LOCAL</href></Link></NetworkLink>
                       <Placemark><name>own</name><styleUrl>/vsicurl/URL#a</styleUrl>
                         <ExtendedData><SchemaData schemaUrl="URL#b"/></ExtendedData>
                         <Point><coordinates>1,2</coordinates></Point></Placemark>
-                    </Document></kml>"""
-                            .replace(
-                                    "URL", "http://127.0.0.1:" + server.socket().getLocalPort() + "/a.kml")
-                            .replace("LOCAL", written("stops.kml", "-f KML").toString());
+                    </Document></kml>""".replace(
+                            "URL", "http://127.0.0.1:" + server.socket().getLocalPort() + "/a.kml")
+                    .replace("LOCAL", written("stops.kml", "-f KML").toString());
 
             var preview = preview("a.kml", kml.getBytes(UTF_8));
 

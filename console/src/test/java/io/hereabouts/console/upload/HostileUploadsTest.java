@@ -59,16 +59,19 @@ class HostileUploadsTest {
     @Test
     void shouldRejectOsmAreasThatTakeTooLongToAssemble() throws Exception {
         // The nodes lie on a circle, and the way jumps to the opposite side at each step, so all segments cross.
-        String nodes = numbered(301, i -> "<node id='%d' lon='%s' lat='%s'/>"
-                .formatted(i, Math.cos(2 * Math.PI * i / 301), Math.sin(2 * Math.PI * i / 301)));
+        String nodes = numbered(
+                301,
+                i -> "<node id='%d' lon='%s' lat='%s'/>"
+                        .formatted(i, Math.cos(2 * Math.PI * i / 301), Math.sin(2 * Math.PI * i / 301)));
         String star = numbered(302, i -> "<nd ref='" + i * 150 % 301 + "'/>");
         String relation = "<relation id='1'>" + "<member type='way' ref='1' role='outer'/>".repeat(1_000)
                 + "<tag k='type' v='multipolygon'/>" + BUILDING + "</relation>";
 
         var preview = preview("a.osm", osm(nodes + "<way id='1'>" + star + BUILDING + "</way>" + relation));
 
-        assertThat(preview.outcome().rejections()).hasSize(2).allSatisfy(each -> assertThat(each.reason())
-                .contains("too complex"));
+        assertThat(preview.outcome().rejections())
+                .hasSize(2)
+                .allSatisfy(each -> assertThat(each.reason()).contains("too complex"));
     }
 
     @Test

@@ -191,9 +191,12 @@ public final class Roaming implements SessionTransfer.Listener {
      */
     private void checkpoint() {
         if (hasNewPublications.getAndSet(false)) {
-            locations.here().forEach(client -> sessions.export(client)
-                    .filter(Roaming::isConnected)
-                    .ifPresent(session -> tellGroup(client, cursorWrite(client, session, /* released= */ false))));
+            locations
+                    .here()
+                    .forEach(client -> sessions.export(client)
+                            .filter(Roaming::isConnected)
+                            .ifPresent(
+                                    session -> tellGroup(client, cursorWrite(client, session, /* released= */ false))));
         }
     }
 

@@ -73,7 +73,8 @@ final class SessionLocations {
      * @param isEvicted whether the broker has begun to remove the session, because of an {@link Evict}
      * @param session the persistent session, as it would be announced now; null if there is none
      */
-    record Local(boolean isMoving, boolean isEvicted, @Nullable Announcement session) {
+    record Local(
+            boolean isMoving, boolean isEvicted, @Nullable Announcement session) {
         boolean isConnected() {
             return session != null && session.header().connected();
         }

@@ -67,11 +67,7 @@ class ContentRoutingTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             payload.speed > 50                       | {"speed":57} | true
             payload.speed > 50                       | {"speed":10} | false
             payload.speed > 50                       | not JSON     | false

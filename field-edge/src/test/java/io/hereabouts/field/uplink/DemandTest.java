@@ -32,12 +32,13 @@ class DemandTest {
                     .toString();
 
             Area asked = (Area) GeofenceCodec.read(text);
-            circle.boxes().forEach(box -> assertThat(List.of(
-                            new Location(box.getMinX(), box.getMinY()),
-                            new Location(box.getMaxX(), box.getMaxY()),
-                            center))
-                    .as("%s in %s", circle, text)
-                    .allMatch(asked::covers));
+            circle.boxes()
+                    .forEach(box -> assertThat(List.of(
+                                    new Location(box.getMinX(), box.getMinY()),
+                                    new Location(box.getMaxX(), box.getMaxY()),
+                                    center))
+                            .as("%s in %s", circle, text)
+                            .allMatch(asked::covers));
             assertThat(Demand.of(demand.toFilter())).isEqualTo(demand);
         }
     }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param next the cursor of the next page; null if this edge has no further items. Its key begins with the edge id, so
  *     the cursor is a position in the joined list of all edges, and every edge accepts it.
  */
-public record EdgePage<T>(int total, List<T> items, @Nullable String next) {
+public record EdgePage<T>(
+        int total, List<T> items, @Nullable String next) {
 
     public static <T> EdgePage<T> of(int total, Paging.Page<T> page) {
         return new EdgePage<>(total, page.items(), page.next());

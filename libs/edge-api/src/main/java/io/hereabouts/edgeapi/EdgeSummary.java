@@ -58,7 +58,11 @@ public record EdgeSummary(
      * @param backlog the number of publications that the field edge has not uploaded yet; null if the field edge has
      *     not reported that number in the last 30 s
      */
-    public record Field(String id, String uplink, boolean connected, @Nullable Long backlog) {}
+    public record Field(
+            String id,
+            String uplink,
+            boolean connected,
+            @Nullable Long backlog) {}
 
     /**
      * Returns the summary of an edge whose HTTP endpoint could not be queried. All of its numbers are null.

@@ -37,7 +37,8 @@ public final class Edges {
      * @param next the cursor of the next page; null on the last page
      * @param unreachable the edges that did not answer and are missing from the list, each with the reason
      */
-    public record Listing<T>(int total, List<T> items, @Nullable String next, Map<String, String> unreachable) {}
+    public record Listing<T>(
+            int total, List<T> items, @Nullable String next, Map<String, String> unreachable) {}
 
     private final List<EdgeClient> edges;
     private final @Nullable String authorization;

@@ -33,7 +33,8 @@ public record RetainedInfo(
      *
      * @param next the cursor of the next page; null on the last page
      */
-    public record Listing(List<RetainedInfo> messages, @Nullable String next) {}
+    public record Listing(
+            List<RetainedInfo> messages, @Nullable String next) {}
 
     /**
      * The answer of an edge, which clears a limited number of messages for each request.

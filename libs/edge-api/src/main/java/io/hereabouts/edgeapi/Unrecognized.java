@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param count about how many messages this message stands for, which had the same or a similar topic name
  * @param failure null if no publish rule matches the message
  */
-public record Unrecognized(SampleMessage message, long count, @Nullable Failure failure) {
+public record Unrecognized(
+        SampleMessage message, long count, @Nullable Failure failure) {
 
     /**
      * The reason why the publish rule that matches a message has derived no entity from it.

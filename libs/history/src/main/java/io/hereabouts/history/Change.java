@@ -95,8 +95,12 @@ sealed interface Change {
      * @param requested the time of the request; messages that have arrived later are kept
      * @param task the task that has passed the request on to {@code events}; null for the request itself
      */
-    record Erasure(String id, boolean isPrefix, Instant requested, Instant arrived, @Nullable TaskHeader task)
-            implements Change {
+    record Erasure(
+            String id,
+            boolean isPrefix,
+            Instant requested,
+            Instant arrived,
+            @Nullable TaskHeader task) implements Change {
 
         /** Returns the upper bound of the erased ids, in the order of their bytes. */
         String lastId() {

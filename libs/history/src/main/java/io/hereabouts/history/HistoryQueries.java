@@ -66,7 +66,10 @@ public final class HistoryQueries {
 
     /** The conditions that select visits. A visit is selected if it overlaps the range. */
     public record VisitSelection(
-            TimeRange range, @Nullable EntityId entity, @Nullable EntityId geofence, @Nullable String collection) {}
+            TimeRange range,
+            @Nullable EntityId entity,
+            @Nullable EntityId geofence,
+            @Nullable String collection) {}
 
     /**
      * The conditions that select events.
@@ -325,9 +328,11 @@ public final class HistoryQueries {
                     replays.addAll(
                             sql.list(any.then("LIMIT 1"), row -> new TimeRange(segment.first(), segment.last())));
                 } else {
-                    replays.addAll(span(sql, () -> messages("time", segment)
-                            .whereGiven("entity = ?", entity)
-                            .during(range)));
+                    replays.addAll(span(
+                            sql,
+                            () -> messages("time", segment)
+                                    .whereGiven("entity = ?", entity)
+                                    .during(range)));
                 }
             }
             return Coverage.load(sql, recordings, replays, range, now);
@@ -339,11 +344,13 @@ public final class HistoryQueries {
         return database.read(sql -> Coverage.load(
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
-                span(sql, () -> new Select("time", "events")
-                        .about(scope)
-                        .atVisibleGeofence(scope)
-                        .where("replayed")
-                        .during(range)),
+                span(
+                        sql,
+                        () -> new Select("time", "events")
+                                .about(scope)
+                                .atVisibleGeofence(scope)
+                                .where("replayed")
+                                .during(range)),
                 range,
                 now));
     }

@@ -20,7 +20,10 @@ import org.locationtech.jts.geom.Envelope;
  * @param area the area in which a message was published
  */
 public record MessageSelection(
-        TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable TopicFilter topic) {
+        TimeRange range,
+        @Nullable List<EntityId> entities,
+        @Nullable Area area,
+        @Nullable TopicFilter topic) {
 
     /** The name of the column that tells a visitor whether a message is the item of a feed. */
     static final String IS_ITEM = "is_item";

@@ -78,7 +78,11 @@ final class SnapshotSearch {
     private record Source(String entity, boolean isReplayed) {}
 
     private record Recorded(
-            Source source, String topic, ByteBuffer payload, @Nullable Location location, Measured measured) {}
+            Source source,
+            String topic,
+            ByteBuffer payload,
+            @Nullable Location location,
+            Measured measured) {}
 
     private final Sql sql;
     private final EntityScope scope;
@@ -204,20 +208,16 @@ final class SnapshotSearch {
         String isListed = "true";
         if (segment.isOfFeed()) {
             // With EXISTS, PostgreSQL could read the whole segment for a join.
-            isListed =
-                    """
+            isListed = """
                     (SELECT 1 FROM %s WHERE entity = listed.id AND arrived <= ? AND arrived > coalesce(%s, ?)
-                    LIMIT 1) = 1"""
-                            .formatted(segment.table(), Removals.lastOf("listed.id"));
+                    LIMIT 1) = 1""".formatted(segment.table(), Removals.lastOf("listed.id"));
             Collections.addAll(values, selection.at(), selection.at(), Instant.EPOCH);
         }
-        String listed =
-                """
+        String listed = """
                 (WITH RECURSIVE listed (id) AS (
                     SELECT min(entity) FROM %1$s WHERE entity >= ?
                     UNION ALL SELECT (SELECT min(entity) FROM %1$s WHERE entity > id) FROM listed WHERE id < ?)
-                SELECT id FROM listed WHERE id <= ? AND %3$s LIMIT %2$s) found"""
-                        .formatted(segment.table(), limit, isListed);
+                SELECT id FROM listed WHERE id <= ? AND %3$s LIMIT %2$s) found""".formatted(segment.table(), limit, isListed);
         return sql.list(new Select("id", listed, values), row -> row.getString(1));
     }
 
@@ -376,12 +376,10 @@ final class SnapshotSearch {
         }
         String hasBegun = byArrival ? "coalesce(enter_arrived, arrived) <= ?" : "entered <= ?";
         String order = byArrival ? "arrived DESC, exited IS NULL DESC" : "entered DESC";
-        String join =
-                """
+        String join = """
                 (WITH listed (listed_id) AS (%1$s) SELECT * FROM listed) found JOIN visits ON visits.%2$s = (
                     SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND %3$s
-                    ORDER BY %4$s LIMIT 1)"""
-                        .formatted(Sql.rows(entities.size(), 1), sql.dialect().rowId(), hasBegun, order);
+                    ORDER BY %4$s LIMIT 1)""".formatted(Sql.rows(entities.size(), 1), sql.dialect().rowId(), hasBegun, order);
         List<Object> values = new ArrayList<>(entities);
         Collections.addAll(values, geofence, selection.at());
         Select open = new Select("entity, replayed, collection, entered, arrived", join, values)
@@ -441,8 +439,7 @@ final class SnapshotSearch {
      */
     private Select lastOfEach(Kinds kinds, String columns, List<String> entities, Instant from) {
         boolean isOfItems = kinds.order == Order.ITEM_ARRIVAL;
-        String join =
-                """
+        String join = """
                 (WITH RECURSIVE listed (listed_id, start) AS (%1$s), kinds (listed_id, start, kind, number) AS (
                     SELECT listed_id, start,
                         (SELECT %3$s FROM %2$s WHERE entity = listed_id AND %4$s ORDER BY 1 LIMIT 1), 1
@@ -454,17 +451,16 @@ final class SnapshotSearch {
                 SELECT * FROM kinds WHERE kind IS NOT NULL) found
                 LEFT JOIN %2$s ON %2$s.%6$s = (
                     SELECT %6$s FROM %2$s WHERE entity = listed_id AND %4$s AND %3$s = kind
-                    AND %8$s BETWEEN start AND ? %9$s ORDER BY %5$s LIMIT 1)"""
-                        .formatted(
-                                Sql.rows(entities.size(), 2),
-                                kinds.table,
-                                kinds.expression,
-                                kinds.condition,
-                                kinds.order.lastFirst,
-                                sql.dialect().rowId(),
-                                MAX_KINDS,
-                                kinds.order.countsFrom,
-                                isOfItems ? "AND time <= ?" : "");
+                    AND %8$s BETWEEN start AND ? %9$s ORDER BY %5$s LIMIT 1)""".formatted(
+                        Sql.rows(entities.size(), 2),
+                        kinds.table,
+                        kinds.expression,
+                        kinds.condition,
+                        kinds.order.lastFirst,
+                        sql.dialect().rowId(),
+                        MAX_KINDS,
+                        kinds.order.countsFrom,
+                        isOfItems ? "AND time <= ?" : "");
         List<Object> values = new ArrayList<>();
         for (String entity : entities) {
             // An item can return with an older time than it had before its removal.

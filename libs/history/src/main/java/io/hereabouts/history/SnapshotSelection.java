@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param inside the only geofence whose visits the states will have; null for none
  */
 public record SnapshotSelection(
-        Instant at, @Nullable Duration maxAge, EntityPattern entities, @Nullable EntityId inside) {
+        Instant at,
+        @Nullable Duration maxAge,
+        EntityPattern entities,
+        @Nullable EntityId inside) {
 
     /**
      * Returns the times to read: the 24 hours before {@code at}, or {@code maxAge} if that is longer. They are arrivals

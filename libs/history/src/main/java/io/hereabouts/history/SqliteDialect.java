@@ -209,8 +209,7 @@ final class SqliteDialect implements Dialect {
                 entity IN (WITH RECURSIVE listed (id) AS (
                     SELECT min(entity) FROM %1$s
                     UNION ALL SELECT (SELECT min(entity) FROM %1$s WHERE entity > id) FROM listed WHERE id IS NOT NULL)
-                SELECT id FROM listed)"""
-                .formatted(table);
+                SELECT id FROM listed)""".formatted(table);
     }
 
     @Override

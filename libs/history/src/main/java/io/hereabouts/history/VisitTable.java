@@ -42,8 +42,7 @@ final class VisitTable {
     }
 
     private static void store(Sql sql, List<Event> events) throws SQLException {
-        sql.batch(
-                """
+        sql.batch("""
                 INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
                 VALUES (?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, entered, geofence, collection, replayed)
@@ -51,9 +50,7 @@ final class VisitTable {
                 enter_arrived = coalesce(visits.enter_arrived, visits.arrived), entered = CASE
                     WHEN NOT ? THEN visits.entered
                     WHEN visits.arrived < excluded.exited THEN visits.arrived
-                    ELSE excluded.exited END""",
-                events,
-                VisitTable::row);
+                    ELSE excluded.exited END""", events, VisitTable::row);
         // A replay of a device's own log repeats the visits that the device has reported live.
         sql.batch(
                 """

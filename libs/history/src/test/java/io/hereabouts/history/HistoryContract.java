@@ -1034,10 +1034,11 @@ abstract class HistoryContract {
                 .add(day(4), VAN, unlocated("fleet/7", day(4), "{}"))
                 .recordWith(FLEET);
 
-        assertThat(List.of(day(1), day(4))).allSatisfy(at -> assertThat(
-                        requireNonNull(stateAt(at).get(VAN)).getPayloads())
-                .map(each -> UTF_8.decode(each.getPayload()).toString())
-                .containsExactly("{\"draft\":4}"));
+        assertThat(List.of(day(1), day(4)))
+                .allSatisfy(
+                        at -> assertThat(requireNonNull(stateAt(at).get(VAN)).getPayloads())
+                                .map(each -> UTF_8.decode(each.getPayload()).toString())
+                                .containsExactly("{\"draft\":4}"));
     }
 
     @Test
@@ -1150,8 +1151,9 @@ abstract class HistoryContract {
 
         assertThat(List.of(NOON, minute(1), minute(2)))
                 .flatMap(at -> stateAt(queries, at, null, EntityId.of("site/1")).values())
-                .extracting(state -> state.getAlarms().size(), state -> state.getGeofences()
-                        .size())
+                .extracting(
+                        state -> state.getAlarms().size(),
+                        state -> state.getGeofences().size())
                 .containsExactly(tuple(0, 0), tuple(1, 1), tuple(0, 0));
     }
 
@@ -1255,14 +1257,10 @@ abstract class HistoryContract {
         new Partition().add(NOON, GARAGE, item(CHANGE, NOON, "1")).recordWith(FLEET);
         database.write(sql -> {
             String table = MessageSegment.all(sql).get(0).table();
-            sql.update(
-                    """
+            sql.update("""
                     WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
                     INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic, shape)
-                    SELECT 'scooter/' || n, time, hash, 0, ?, replayed, topic, shape FROM numbers, %1$s"""
-                            .formatted(table),
-                    SnapshotSearch.MAX_ENTITIES,
-                    minute(1));
+                    SELECT 'scooter/' || n, time, hash, 0, ?, replayed, topic, shape FROM numbers, %1$s""".formatted(table), SnapshotSearch.MAX_ENTITIES, minute(1));
             sql.update(
                     "INSERT INTO removals SELECT false, entity, ? FROM " + table + " WHERE arrived > ?", day(1), NOON);
             // These statistics say that no removal is early enough, which favors the index of the arrival times.
@@ -1425,10 +1423,7 @@ abstract class HistoryContract {
                 """
                 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
                 INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic)
-                SELECT 'bike/' || n, time, hash, 0, arrived, replayed, topic FROM numbers, %1$s"""
-                        .formatted(
-                                MessageSegment.during(sql, TimeRange.ALL).get(0).table()),
-                SnapshotSearch.MAX_ENTITIES));
+                SELECT 'bike/' || n, time, hash, 0, arrived, replayed, topic FROM numbers, %1$s""".formatted(MessageSegment.during(sql, TimeRange.ALL).get(0).table()), SnapshotSearch.MAX_ENTITIES));
         var all = new SnapshotSelection(NOON, null, new EntityPattern("", true), null);
 
         assertThatThrownBy(() -> queries.snapshot(all, NOON, (id, state) -> fail("has read " + id)))

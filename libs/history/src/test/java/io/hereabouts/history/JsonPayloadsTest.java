@@ -12,10 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JsonPayloadsTest {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {"a": {"speed": 1}, "speed": 2.5}            | speed      | 2.5
             {"speed": "52.5"}                            | speed      |
             {"engine": {"oil": [{}], "rpm": 900}}        | engine.rpm | 900

@@ -98,8 +98,7 @@ class PostgisHistoryIT extends HistoryContract {
     @Tag("slow")
     void shouldCompleteAMigrationThatTakesMoreThanAMinute() throws Exception {
         TestPostgis.Database large = TestPostgis.shared().newDatabase();
-        large.sql(
-                """
+        large.sql("""
                 CREATE FUNCTION delay() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
                     PERFORM pg_sleep(62) FROM pg_event_trigger_ddl_commands()
                     WHERE object_identity = 'history_data.alert_events';

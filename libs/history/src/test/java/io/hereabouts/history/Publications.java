@@ -65,10 +65,8 @@ final class Publications {
 
     /** Returns an event of the collection {@code sites}, with further members such as {@code , "replayed": true}. */
     static Publication event(String prefix, String kind, String site, Instant since, Instant time, String members) {
-        String json =
-                """
-                {"event": "%s", "geofence": "%s", "collection": "sites", "since": "%s", "time": "%s"%s}"""
-                        .formatted(kind, site, since, time, members);
+        String json = """
+                {"event": "%s", "geofence": "%s", "collection": "sites", "since": "%s", "time": "%s"%s}""".formatted(kind, site, since, time, members);
         return fix(prefix + "sites/" + kind + "/" + site, time, 1, json);
     }
 }

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  *     collection, and for any other rule
  */
 public record RuleNeighborhood(
-        String key, String name, NeighborhoodDescriptor descriptor, @Nullable NeighborhoodDescriptor members) {
+        String key,
+        String name,
+        NeighborhoodDescriptor descriptor,
+        @Nullable NeighborhoodDescriptor members) {
 
     static final String SUBSCRIPTIONS = "subscriptions";
     static final String AGGREGATES = "aggregates";

@@ -114,9 +114,10 @@ public record RuleSet(
                     .forEach(places -> all.add(
                             new RuleNeighborhood(RuleNeighborhood.AGGREGATES, rule.name(), places.descriptor())));
         }
-        new TreeMap<>(devices.subscriptions()).forEach((name, named) -> named.descriptor()
-                .ifPresent(
-                        descriptor -> all.add(new RuleNeighborhood(RuleNeighborhood.SUBSCRIPTIONS, name, descriptor))));
+        new TreeMap<>(devices.subscriptions())
+                .forEach((name, named) -> named.descriptor()
+                        .ifPresent(descriptor ->
+                                all.add(new RuleNeighborhood(RuleNeighborhood.SUBSCRIPTIONS, name, descriptor))));
         return all;
     }
 

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EventTopicsTest {
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections: {sites: {geofences: {stages: [{categories: [site]}]}}}
             silence: {vans: {after: 60}}
             alarms: {full: {raise: 'payload.free < 5'}}

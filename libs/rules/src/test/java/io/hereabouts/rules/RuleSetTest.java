@@ -78,8 +78,7 @@ class RuleSetTest {
 
     @Test
     void shouldRefuseMovingGeofencesThatCouldNotWork() {
-        String yaml =
-                """
+        String yaml = """
                 collections:
                   a: {geofences: {moving: 'truck/#'}, distance: 50}
                   b: {geofences: {moving: '*/7'}, distance: 50}
@@ -98,8 +97,7 @@ class RuleSetTest {
 
     @Test
     void shouldReportEveryErrorWithItsLine() {
-        String yaml =
-                """
+        String yaml = """
                 collections:
                   a/b:
                     geofences: {stages: [{categories: [site], where: nearby}]}
@@ -142,8 +140,7 @@ class RuleSetTest {
 
     @Test
     void shouldExplainMistakesInAlarmsDistancesAndEntities() {
-        String yaml =
-                """
+        String yaml = """
                 collections:
                   zones: {geofences: {stages: [{categories: [zone]}]}, distance: properties.radius}
                   sites: {geofences: {stages: [{categories: [site]}]}, distance: 50 m}

@@ -11,8 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RulesTextTest {
 
-    private static final String GPS =
-            """
+    private static final String GPS = """
             - topic: 'gps/{id}'
               entity:   "van/{id}"
               location:

@@ -75,13 +75,12 @@ public record Admission(Identity identity, Proof proof, Set<String> roles, Optio
      * token.
      */
     public static Admission of(String client, StoredAdmission stored) {
-        Proof proof =
-                switch (stored.getMethod()) {
-                    case ANONYMOUS -> new Anonymous();
-                    case PASSWORD -> new ByPassword(stored.getFingerprint());
-                    case CERTIFICATE -> new ByCertificate();
-                    case TOKEN -> new ByToken(stored.getFingerprint());
-                };
+        Proof proof = switch (stored.getMethod()) {
+            case ANONYMOUS -> new Anonymous();
+            case PASSWORD -> new ByPassword(stored.getFingerprint());
+            case CERTIFICATE -> new ByCertificate();
+            case TOKEN -> new ByToken(stored.getFingerprint());
+        };
         Optional<String> user = proof instanceof Anonymous ? Optional.empty() : Optional.of(stored.getUser());
         return new Admission(new Identity(client, user), proof, Set.copyOf(stored.getRoles()), Optional.empty());
     }

@@ -87,18 +87,21 @@ final class ClientIds {
     private static List<Allowed> allowedIds(Policy policy) {
         List<Allowed> all = new ArrayList<>();
         policy.users().forEach((name, user) -> all.addAll(ofUser(policy, name, user.roles())));
-        policy.passwordFiles().forEach(file -> file.version()
-                .passwords()
-                .users()
-                .limit(COMPARED_PER_FILE)
-                .forEach(name -> all.addAll(ofUser(policy, name, file.roles()))));
+        policy.passwordFiles()
+                .forEach(file -> file.version()
+                        .passwords()
+                        .users()
+                        .limit(COMPARED_PER_FILE)
+                        .forEach(name -> all.addAll(ofUser(policy, name, file.roles()))));
         policy.anonymousRoles().ifPresent(roles -> all.addAll(ofUser(policy, "", roles)));
         // The file does not list the users of certificates and tokens, so two invented users stand for them.
         for (String number : List.of("1", "2")) {
             policy.certificateRoles()
                     .ifPresent(roles -> all.addAll(ofUser(policy, "<certificate " + number + ">", roles)));
-            policy.tokens().ifPresent(tokens -> rolesOfTokens(policy)
-                    .forEach(role -> all.addAll(ofUser(policy, "<token " + number + ">", tokens.roles(Set.of(role))))));
+            policy.tokens()
+                    .ifPresent(tokens -> rolesOfTokens(policy)
+                            .forEach(role ->
+                                    all.addAll(ofUser(policy, "<token " + number + ">", tokens.roles(Set.of(role))))));
         }
         return all;
     }

@@ -246,8 +246,10 @@ public final class HttpAuthenticator {
 
     private AuthenticationResult await(CompletableFuture<AuthenticationResult> result, String address) {
         try {
-            return checks.call(address, () -> result.completeOnTimeout(Denied.BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .join());
+            return checks.call(
+                    address,
+                    () -> result.completeOnTimeout(Denied.BUSY, TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                            .join());
         } catch (HttpStatusException tooManyWaiting) {
             return Denied.BUSY;
         }

@@ -35,13 +35,10 @@ class AccessControlTest {
      */
     private Path write(String keys, Tokens issuer) throws IOException {
         Files.writeString(folder.resolve(keys), issuer.keySet());
-        Path next = Files.writeString(
-                folder.resolve("next.yaml"),
-                """
+        Path next = Files.writeString(folder.resolve("next.yaml"), """
                 jwt: {issuer: '%s', audience: %s, algorithms: [ES256], jwks-file: %s}
                 roles: {driver: {publish: [{topics: a}]}}
-                """
-                        .formatted(Tokens.ISSUER, Tokens.AUDIENCE, keys));
+                """.formatted(Tokens.ISSUER, Tokens.AUDIENCE, keys));
         return Files.move(next, folder.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 

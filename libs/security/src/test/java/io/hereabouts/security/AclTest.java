@@ -18,8 +18,7 @@ class AclTest {
 
     private static final Optional<String> ALICE = Optional.of("alice");
 
-    private static final String FILE =
-            """
+    private static final String FILE = """
             neighborhoods:
               zone-17: {stages: [{references: [zone/17], categories: [road, detector]}]}
               zone-18: {stages: [{references: [zone/18], categories: [road]}]}
@@ -39,8 +38,7 @@ class AclTest {
      * Security file text with the same grants as the original, but in another order, under other role names, and with
      * duplicates.
      */
-    private static final String OTHERWISE =
-            """
+    private static final String OTHERWISE = """
             roles:
               a-reader:
                 subscribe: [{topics: 'own/${username}'}, {topics: ['own/${username}', 'own/${username}']}]

@@ -40,8 +40,7 @@ class AuthenticationTest {
     @BeforeEach
     void read() throws Exception {
         Files.writeString(folder.resolve("keys.json"), ISSUER.keySet());
-        file =
-                """
+        file = """
                 users:
                   alice: {password: '%s', roles: [driver]}
                   sensor-7: {roles: [driver]}
@@ -54,8 +53,7 @@ class AuthenticationTest {
                 roles:
                   driver: {publish: [{topics: 'a/${username}'}]}
                   guest: {subscribe: [{topics: b}]}
-                """
-                        .formatted(HASH, Tokens.ISSUER, Tokens.AUDIENCE);
+                """.formatted(HASH, Tokens.ISSUER, Tokens.AUDIENCE);
         policy = parse(file);
     }
 

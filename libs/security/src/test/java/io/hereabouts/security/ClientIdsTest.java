@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientIdsTest {
 
-    private static final String ROLES =
-            """
+    private static final String ROLES = """
             roles:
               device: {client-ids: ['${username}', '${username}/*'], publish: [{topics: a}]}
               kiosk: {client-ids: ['kiosk-*'], subscribe: [{topics: a}]}
@@ -82,10 +81,7 @@ class ClientIdsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             users: {a: {roles: [open]}, c: {roles: [http]}} |
             users: {a: {roles: [device]}, ab: {roles: [device]}, c: {roles: [kiosk]}} |
             certificates: {roles: [device]} |

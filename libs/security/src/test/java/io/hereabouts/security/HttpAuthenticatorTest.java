@@ -38,18 +38,15 @@ class HttpAuthenticatorTest {
     @BeforeEach
     void limitTheAddress(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("keys.json"), issuer.keySet());
-        Path file = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
+        Path file = Files.writeString(directory.resolve("security.yaml"), """
                 jwt: {issuer: '%s', audience: %s, algorithms: [ES256], jwks-file: keys.json}
                 users: {ann: {password: '%s', roles: [reader]}, script: {password: '%s', roles: [reader]}}
                 roles: {reader: {permissions: [read-world]}}
-                """
-                        .formatted(
-                                Tokens.ISSUER,
-                                Tokens.AUDIENCE,
-                                BcryptFunction.getInstance(4).hash("secret").getResult(),
-                                PasswordHash.ofSecret(SECRET)));
+                """.formatted(
+                        Tokens.ISSUER,
+                        Tokens.AUDIENCE,
+                        BcryptFunction.getInstance(4).hash("secret").getResult(),
+                        PasswordHash.ofSecret(SECRET)));
         access = new AccessControl(
                 new SecuritySettings(file, Duration.ofHours(1), false),
                 new DescriptorParser(DescriptorLimits.DEFAULT),

@@ -39,14 +39,12 @@ class LoginChecksTest {
     }
 
     private void load(String user, String hash) throws Exception {
-        String text =
-                """
+        String text = """
                 users:
                   %s: {password: '%s', roles: [r]}
                   device: {password: '%s', roles: [r]}
                 roles: {r: {publish: [{topics: a}]}}
-                """
-                        .formatted(user, hash, PasswordHash.ofSecret("secret"));
+                """.formatted(user, hash, PasswordHash.ofSecret("secret"));
         policy = new SecurityFile(new DescriptorParser(DescriptorLimits.DEFAULT), Path.of(""), () -> now).parse(text);
     }
 

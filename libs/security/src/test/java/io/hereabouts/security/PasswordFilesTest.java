@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PasswordFilesTest {
 
     private static final String HASH = PasswordHash.ofSecret("secret");
-    private static final String YAML =
-            """
+    private static final String YAML = """
             users: {admin: {roles: [device]}}
             password-files: [{path: devices, roles: [device]}, {path: signs, roles: [sign]}]
             roles: {device: {publish: [{topics: a}]}, sign: {publish: [{topics: b}]}}

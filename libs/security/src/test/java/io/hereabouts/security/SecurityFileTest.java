@@ -27,8 +27,7 @@ class SecurityFileTest {
     private static final String ZONE =
             "{\"stages\":[{\"references\":[\"zone/17\"],\"categories\":[\"road\",\"detector\"]}]}";
 
-    private static final String ROLES =
-            """
+    private static final String ROLES = """
             neighborhoods:
               zone-17:
                 stages:
@@ -69,8 +68,7 @@ class SecurityFileTest {
 
     @Test
     void shouldUniteTheReadableEntitiesOfTheRolesThatHaveThePermission() throws Exception {
-        Policy policy = parse(
-                """
+        Policy policy = parse("""
                 roles:
                   own: {permissions: [read-state, read-history], readable: {entities: ['van/${username}/*']}}
                   pool: {permissions: [read-state], readable: {entities: [van/pool]}}
@@ -88,11 +86,7 @@ class SecurityFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     read-state | {entities: ['van/${clientid}']} | a client can choose freely
                     read-state | {entities: ['van/${username}*']} | has no '/' between
                     read-state | {entities: ['van/${username}-*']} | longer names of other clients
@@ -226,8 +220,7 @@ class SecurityFileTest {
 
     @Test
     void shouldReportAllThatIsWrongTogether() {
-        String bad =
-                """
+        String bad = """
                 users:
                   alice: {password: secret, roles: [driver, pilot], rolls: [x]}
                   bob: {}
@@ -327,8 +320,7 @@ class SecurityFileTest {
 
     @Test
     void shouldRefuseAVariableInTheNeighborhoodOfAGrantToPublish() {
-        String file =
-                """
+        String file = """
                 neighborhoods: {own: {stages: [{references: ['zone/${username}'], categories: [road]}]}}
                 roles: {r: {publish: [{topics: t, about: {neighborhoods: [own]}}]}}
                 """;
@@ -338,8 +330,7 @@ class SecurityFileTest {
 
     @Test
     void shouldApplyTheHighestRateLimitsThatTheRolesSet() throws Exception {
-        Policy policy = parse(
-                """
+        Policy policy = parse("""
                 anonymous: {roles: [slow, fast, other]}
                 roles:
                   slow: {messages-per-second: 0.5, bytes-per-second: 1000}

@@ -26,7 +26,10 @@ public final class PlaceMembers {
     private static final int SAMPLE = 100;
 
     /** @param problem why the place has no members; null if it was resolved */
-    private record Place(Footprint footprint, List<EntityId> members, @Nullable String problem) {}
+    private record Place(
+            Footprint footprint,
+            List<EntityId> members,
+            @Nullable String problem) {}
 
     private final Map<String, Place> places;
     private final Set<String> placeIds;

@@ -93,12 +93,11 @@ final class DocumentedRelationsTest {
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT)) {
             world.apply(ChangeSet.upsert(List.of(entity("candidate", candidate), entity("reference", reference))));
             for (Relation relation : Relation.values()) {
-                String more =
-                        switch (relation) {
-                            case DWITHIN -> ", \"distance\": 200";
-                            case RELATE -> ", \"pattern\": \"F1*******\"";
-                            default -> "";
-                        };
+                String more = switch (relation) {
+                    case DWITHIN -> ", \"distance\": 200";
+                    case RELATE -> ", \"pattern\": \"F1*******\"";
+                    default -> "";
+                };
                 String json = "{\"stages\": [{\"references\": [\"reference\"], \"categories\": [\"candidate\"], "
                         + "\"where\": {\"relation\": \"" + relation.word() + "\"" + more + "}}]}";
                 if (!world.resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse(json))

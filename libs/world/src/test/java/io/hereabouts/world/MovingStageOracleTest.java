@@ -52,14 +52,11 @@ final class MovingStageOracleTest {
     }
 
     private static NeighborhoodDescriptor descriptor(String where, String match) throws InvalidDescriptorException {
-        return WorldFixture.PARSER.parse(
-                """
+        return WorldFixture.PARSER.parse("""
     {'stages': [{'moving': true, 'where': %s, 'match': '%s', 'references': [
       {'wkt': 'POLYGON ((13.001 52.001, 13.004 52.001, 13.004 52.004, 13.001 52.001))'},
       {'wkt': 'POLYGON ((13.003 52.002, 13.005 52.002, 13.005 52.005, 13.003 52.005, 13.003 52.002))'},
-      {'wkt': 'LINESTRING (13 52.003, 13.002 52.004, 13.006 52)'}]}]}"""
-                        .formatted(where, match)
-                        .replace('\'', '"'));
+      {'wkt': 'LINESTRING (13 52.003, 13.002 52.004, 13.006 52)'}]}]}""".formatted(where, match).replace('\'', '"'));
     }
 
     private static Area area(NeighborhoodDescriptor descriptor) throws Exception {

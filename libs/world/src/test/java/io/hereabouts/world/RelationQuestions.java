@@ -32,12 +32,11 @@ final class RelationQuestions {
         if (relation.isEmpty()) {
             return List.of();
         }
-        boolean expected =
-                switch (assertion.expected()) {
-                    case "true" -> true;
-                    case "false" -> false;
-                    default -> throw new IllegalStateException("neither true nor false: " + assertion);
-                };
+        boolean expected = switch (assertion.expected()) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new IllegalStateException("neither true nor false: " + assertion);
+        };
         List<Question> questions = new ArrayList<>();
         if (relation.get() == Relation.RELATE) {
             String matrix = assertion.argument();

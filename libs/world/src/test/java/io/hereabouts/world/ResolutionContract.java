@@ -255,26 +255,17 @@ public abstract class ResolutionContract extends WorldFixture {
         put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
 
         assertThat(resolve("""
-                {"stages": [{"categories": ["road", "bus"]}]}"""))
-                .containsExactly("bus", "edge", "inside", "through");
-        assertThat(
-                        resolve(
-                                """
-                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}"""))
-                .containsExactly("border");
-        Resolution nothing =
-                world.resolve(PARSER.parse("""
+                {"stages": [{"categories": ["road", "bus"]}]}""")).containsExactly("bus", "edge", "inside", "through");
+        assertThat(resolve("""
+                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}""")).containsExactly("border");
+        Resolution nothing = world.resolve(PARSER.parse("""
                 {"stages": [{"categories": ["nothing"]}]}"""));
         assertThat(nothing.selected()).isEmpty();
         assertThat(nothing.worldVersion()).isEqualTo(world.version());
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
                     `"references": ["zone"],`;                         properties.tier == 'gold';         border
                     `"references": ["zone"], "match": "none",`;        properties.tier == 'gold';         outside
                     `"references": ["zone"], "moving": true,`;         properties.tier == 'gold';         border outside
@@ -291,16 +282,13 @@ public abstract class ResolutionContract extends WorldFixture {
         setTier("through", "3");
 
         assertThat(resolve("""
-                {"stages": [{%s "categories": ["road", "kiosk"], "filter": "%s"}]}"""
-                        .formatted(members, filter)))
-                .containsExactly(words(expected));
+                {"stages": [{%s "categories": ["road", "kiosk"], "filter": "%s"}]}""".formatted(members, filter))).containsExactly(words(expected));
     }
 
     @Test
     void shouldFollowThePropertiesThatAnEarlierStageFiltersBy() throws Exception {
         smallTown();
-        NeighborhoodDescriptor descriptor = PARSER.parse(
-                """
+        NeighborhoodDescriptor descriptor = PARSER.parse("""
                 {"stages": [{"categories": ["zone"], "filter": "properties.tier == 'gold'"},
                             {"from": [0], "categories": ["kiosk"]}], "select": [1]}""");
         Resolution before = world.resolve(descriptor);
@@ -324,11 +312,8 @@ public abstract class ResolutionContract extends WorldFixture {
         }
         world.apply(sites.build());
 
-        assertThatThrownBy(
-                        () -> resolve(
-                                """
-                {"stages": [{"categories": ["site"], "filter": "properties.note.matches('[ab]{200}[cd]')"}]}"""))
-                .hasMessageContaining("took longer than the limit");
+        assertThatThrownBy(() -> resolve("""
+                {"stages": [{"categories": ["site"], "filter": "properties.note.matches('[ab]{200}[cd]')"}]}""")).hasMessageContaining("took longer than the limit");
     }
 
     @Test
@@ -389,8 +374,7 @@ public abstract class ResolutionContract extends WorldFixture {
     @Test
     void shouldGiveAMovingStageItsReferencesAndFollowItsFleet() throws Exception {
         smallTown();
-        NeighborhoodDescriptor buses = PARSER.parse(
-                """
+        NeighborhoodDescriptor buses = PARSER.parse("""
     {"stages": [{"references": ["zone"], "categories": ["road/major"]},
                 {"from": [0], "moving": true, "categories": ["bus"]}]}""");
         Resolution before = world.resolve(buses);
@@ -409,8 +393,7 @@ public abstract class ResolutionContract extends WorldFixture {
     void shouldResolveAMovingStageThatNeedsNoEntity() throws Exception {
         smallTown();
 
-        Resolution resolution = world.resolve(
-                PARSER.parse("""
+        Resolution resolution = world.resolve(PARSER.parse("""
     {"stages": [{"references": [{"wkt": "POINT (1 2)"}], "moving": true}]}"""));
 
         assertThat(resolution.selected()).isEmpty();
@@ -431,10 +414,7 @@ public abstract class ResolutionContract extends WorldFixture {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
                     {"references": ["zone", "bus/7"], "categories": ["kiosk"]};          $.stages[0].references
                     {"references": ["bus/7"], "moving": true};                           $.stages[0].references
                     {"categories": ["bus"]}, {"from": [0], "categories": ["kiosk"]};     $.stages[1].from
@@ -465,10 +445,8 @@ public abstract class ResolutionContract extends WorldFixture {
                 .as("a geometry takes precedence over a position")
                 .isEmpty();
 
-        Resolution moving = at(
-                """
-                {"stages": [{"references": ["bus/7"], "moving": true, "categories": ["bus"]}]}""",
-                new Location(1, 2));
+        Resolution moving = at("""
+                {"stages": [{"references": ["bus/7"], "moving": true, "categories": ["bus"]}]}""", new Location(1, 2));
         assertThat(moving.selected()).containsExactly(EntityId.of("bus/8"));
         assertThat(moving.movingReferences()).containsExactly(new Location(1, 2).point());
         assertThat(moving.positionWarning()).isEmpty();
@@ -491,19 +469,12 @@ public abstract class ResolutionContract extends WorldFixture {
         assertThat(world.resolve(PARSER.parse(near("square", "kiosk", 500)), UnknownReferences.LEAVE_OUT)
                         .unknown())
                 .containsExactly(EntityId.of("square"));
-        assertThat(
-                        resolve(
-                                """
-                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}"""))
-                .containsExactly("border");
+        assertThat(resolve("""
+                {"stages": [{"categories": ["zone"]}, {"from": [0], "categories": ["kiosk"]}], "select": [1]}""")).containsExactly("border");
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
                     properties.teir == 'gold'; no candidate of stage 0 has the property 'teir' (did you mean 'tier'?)
                     properties['addr:city'] == 'a'; no candidate of stage 0 has the property 'addr:city'
                     properties.tier == 'silver';    ""
@@ -522,11 +493,7 @@ public abstract class ResolutionContract extends WorldFixture {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
                     site; properties.tier == 'Gold';   rejects all 2 candidates (did you mean 'gold'?)
                     site; properties.tier == 'silver'; rejects all 2 candidates
                     site; properties.tier == 'gold';   ""
@@ -549,8 +516,7 @@ public abstract class ResolutionContract extends WorldFixture {
     void shouldWarnOfAStageThatIsEmptyBecauseItsCandidatesHaveNoGeometry() throws Exception {
         smallTown();
         put("bus/7", "vehicle/bus", "GEOMETRYCOLLECTION EMPTY");
-        NeighborhoodDescriptor descriptor = PARSER.parse(
-                """
+        NeighborhoodDescriptor descriptor = PARSER.parse("""
                 {"stages": [{"references": ["zone"], "categories": ["vehicle", "roadside", "hospital"]}]}""");
 
         assertThat(CategoryWarning.line(CategoryWarning.in(descriptor, world.resolve(descriptor), world)))

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param byRule whether the location comes from a publish rule
  * @param geofence the area in which subscribers must be, as valid text for the record; null for none
  */
-record Placement(@Nullable ReportedLocation location, boolean byRule, @Nullable String geofence) {
+record Placement(
+        @Nullable ReportedLocation location,
+        boolean byRule,
+        @Nullable String geofence) {
 
     /**
      * Parses the location and the geofence in the user properties of a PUBLISH or a will.

@@ -283,14 +283,13 @@ final class PublicationReader {
     /** Counts the values that a rule has not found, unless the message has its own in their place. */
     private void countMissing(ApplicationMessage message, Metadata ofRule) {
         for (String value : ofRule.problems().keySet()) {
-            Optional<?> sent =
-                    switch (value) {
-                        case "entity" -> message.properties().first(names.entity());
-                        case "time" -> message.properties().first(names.eventTime());
-                        case "geofence" -> message.properties().first(names.geofence());
-                        case "expires" -> Optional.ofNullable(message.expirySeconds());
-                        default -> message.properties().first(names.location());
-                    };
+            Optional<?> sent = switch (value) {
+                case "entity" -> message.properties().first(names.entity());
+                case "time" -> message.properties().first(names.eventTime());
+                case "geofence" -> message.properties().first(names.geofence());
+                case "expires" -> Optional.ofNullable(message.expirySeconds());
+                default -> message.properties().first(names.location());
+            };
             if (sent.isEmpty()) {
                 metrics.deviceValueMissing(value);
             }
@@ -365,9 +364,12 @@ final class PublicationReader {
                 && at.time().equals(authorized.ofRule().time());
         if (!isInLocation
                 && authorized.message().properties().first(names.eventTime()).isEmpty()) {
-            authorized.ofRule().time().ifPresent(time -> publication
-                    .getUserProperties()
-                    .add(new UserProperty(names.eventTime(), Timestamps.format(time))));
+            authorized
+                    .ofRule()
+                    .time()
+                    .ifPresent(time -> publication
+                            .getUserProperties()
+                            .add(new UserProperty(names.eventTime(), Timestamps.format(time))));
         }
         return publication;
     }

@@ -240,9 +240,12 @@ final class SubscribeHandler implements SubscribeIntake {
                 .flatMap(name -> packet.properties().values(name).stream())
                 .toList();
         List<Subscription> removed = new ArrayList<>();
-        answered = inParts(filters, Runnable::run, part -> subscriptions
-                        .unsubscribe(client.id(), client.connection(), part, ids)
-                        .thenAccept(removed::addAll))
+        answered = inParts(
+                        filters,
+                        Runnable::run,
+                        part -> subscriptions
+                                .unsubscribe(client.id(), client.connection(), part, ids)
+                                .thenAccept(removed::addAll))
                 .runAfterBoth(
                         answered,
                         () -> unsuback.accept(new UnsubscribePacket.Answer(unsubackCodes(filters, removed), "")));

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param geofence the area of the constraint's geofence; null if it has none, or if the area is not known
  * @param movingStage the area of the constraint's moving stage; null if it has none, or if the area is not known
  */
-public record Conditions(Constraint constraint, @Nullable Area geofence, @Nullable Area movingStage) {
+public record Conditions(
+        Constraint constraint,
+        @Nullable Area geofence,
+        @Nullable Area movingStage) {
 
     /** Receives the result of each test. A condition that the message or the subscription lacks has no result. */
     public interface Findings {

@@ -135,8 +135,8 @@ public final class FanOut {
             forEachCandidate(handle, message, test);
             if (!members.isEmpty()) {
                 List<Subscription> chosen = ofChosenMember(members, message);
-                recipients.add(
-                        withCauses(Recipients.of(chosen, qosFor(chosen.get(0).client(), message)), chosen));
+                recipients.add(withCauses(
+                        Recipients.of(chosen, qosFor(chosen.get(0).client(), message)), chosen));
                 members.clear();
             }
         }

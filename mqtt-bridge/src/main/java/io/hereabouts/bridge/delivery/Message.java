@@ -31,7 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param geofence the area in which subscribers must be; null for none
  */
 public record Message(
-        String key, Publication publication, int hops, @Nullable Location location, @Nullable Area geofence) {
+        String key,
+        Publication publication,
+        int hops,
+        @Nullable Location location,
+        @Nullable Area geofence) {
 
     private static final int MAX_QOS = 2;
     static final int MAX_FIELD_BYTES = 65_535;

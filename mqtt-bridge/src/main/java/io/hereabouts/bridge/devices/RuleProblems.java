@@ -21,7 +21,13 @@ public final class RuleProblems {
     static final int MAX_LISTED = 100;
     private static final int MAX_CHARACTERS = 400;
 
-    private record Latest(long count, long time, String topic, String client, @Nullable Integer index, String reason) {
+    private record Latest(
+            long count,
+            long time,
+            String topic,
+            String client,
+            @Nullable Integer index,
+            String reason) {
 
         Latest after(Latest earlier) {
             boolean isRecent = time - earlier.time <= MAX_AGE.toMillis();

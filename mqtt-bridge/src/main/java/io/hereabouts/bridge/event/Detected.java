@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param covered whether the fix that caused the event is inside the subscription's area
  * @param gone null unless the event is the exit of a forgotten entity
  */
-public record Detected(Subscription subscription, Event event, boolean covered, @Nullable Gone gone) {
+public record Detected(
+        Subscription subscription,
+        Event event,
+        boolean covered,
+        @Nullable Gone gone) {
 
     /** Creates an event that a fix has caused. */
     public Detected(Subscription subscription, Event event, boolean covered) {

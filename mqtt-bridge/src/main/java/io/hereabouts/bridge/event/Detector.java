@@ -39,7 +39,12 @@ final class Detector {
      * @param shared the last fix that the group is about to record for the thing; null if the group does not record
      *     this fix
      */
-    record Offer(String topic, Fix fix, List<Long> handles, List<Fence> near, @Nullable LastFix shared) {}
+    record Offer(
+            String topic,
+            Fix fix,
+            List<Long> handles,
+            List<Fence> near,
+            @Nullable LastFix shared) {}
 
     final TrackLog log;
     final DetectorGroup group;

@@ -106,9 +106,11 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
 
     @Override
     public Optional<String> dead() {
-        return positions.dead().or(() -> readers.stream()
-                .flatMap(reader -> reader.dead().stream())
-                .findFirst());
+        return positions
+                .dead()
+                .or(() -> readers.stream()
+                        .flatMap(reader -> reader.dead().stream())
+                        .findFirst());
     }
 
     /** An edge serves its clients while the locations are loading. */

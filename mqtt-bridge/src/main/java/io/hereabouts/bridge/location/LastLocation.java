@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param entity the id of the entity whose position this is; null if the client has reported the location for itself
  */
 public record LastLocation(
-        Location location, float accuracy, long time, long receivedAt, boolean isGateway, @Nullable String entity) {
+        Location location,
+        float accuracy,
+        long time,
+        long receivedAt,
+        boolean isGateway,
+        @Nullable String entity) {
 
     /**
      * Returns the client's location after a new report, which is {@code last} if the report is older than that.

@@ -87,8 +87,14 @@ public final class DeliveryDispatcher {
         this.logs = logs;
         this.interceptors = List.copyOf(interceptors);
         this.catchUp = new CatchUp(
-                logs, subscriptions, activations, fanOut, outboxes, sessions, this.interceptors, () -> position()
-                        .offset());
+                logs,
+                subscriptions,
+                activations,
+                fanOut,
+                outboxes,
+                sessions,
+                this.interceptors,
+                () -> position().offset());
         this.watermarks = start.position().watermarks().copy();
         this.startOffset = start.endOffset();
         this.position = start.position();

@@ -173,8 +173,9 @@ public final class PublicationWriter implements Publishing.Sink {
         if (qos < 2) {
             backpressure.addToBuffer(keyBytes.length + publication.length, done);
         }
-        backpressure.addToBacklog(partition, publication.length).ifPresent(receipt -> record.headers()
-                .add(receipt.toHeader()));
+        backpressure
+                .addToBacklog(partition, publication.length)
+                .ifPresent(receipt -> record.headers().add(receipt.toHeader()));
         EdgeProducer.Acknowledged acknowledged = (offset, failure) -> {
             to.ended();
             if (failure == null) {

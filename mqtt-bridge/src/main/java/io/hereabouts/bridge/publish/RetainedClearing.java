@@ -71,7 +71,10 @@ public final class RetainedClearing {
     private record Change(@Nullable Place place, CompletableFuture<Void> stored) {}
 
     /** @param isShown whether subscribers see the location, which they do not if the publication has borrowed it */
-    private record Place(@Nullable LonLat location, boolean isShown, @Nullable String geofence) {}
+    private record Place(
+            @Nullable LonLat location,
+            boolean isShown,
+            @Nullable String geofence) {}
 
     /** @param time the event time of the message, by which the newer of two messages is found */
     private record Content(ClearedContent content, long time) {

@@ -74,12 +74,16 @@ public final class FieldEdges {
         this.uploads = new UploadDeduplicator(registry, loop.clock(), metrics::duplicate);
         loop.every(Peers.ROUND, () -> uploads.store(sessions::store));
         lifecycle.onClose(() -> uploads.store(sessions::store));
-        loop.every(EdgeLoop.SWEEP, () -> backlogs.values()
-                .removeIf(each -> MONOTONIC.millis() - each.reportedAt > SILENCE_MILLIS));
+        loop.every(
+                EdgeLoop.SWEEP,
+                () -> backlogs.values().removeIf(each -> MONOTONIC.millis() - each.reportedAt > SILENCE_MILLIS));
         metrics.sampledGauge(loop, "hereabouts.edge.field.edges", backlogs::size);
-        metrics.sampledGauge(loop, "hereabouts.edge.field.backlog", () -> backlogs.values().stream()
-                .mapToLong(Backlog::publications)
-                .sum());
+        metrics.sampledGauge(
+                loop,
+                "hereabouts.edge.field.backlog",
+                () -> backlogs.values().stream()
+                        .mapToLong(Backlog::publications)
+                        .sum());
     }
 
     /**

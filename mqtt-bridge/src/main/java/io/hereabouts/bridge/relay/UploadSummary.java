@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param geofence the text of the geofence, not validated yet; null if there is none
  */
 public record UploadSummary(
-        String publisher, String topic, List<String> entities, boolean hasLocation, @Nullable String geofence) {
+        String publisher,
+        String topic,
+        List<String> entities,
+        boolean hasLocation,
+        @Nullable String geofence) {
 
     /**
      * The number of bytes by which an upload can exceed the original PUBLISH. An upload also contains the client id,

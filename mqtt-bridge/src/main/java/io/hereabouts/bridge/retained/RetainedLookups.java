@@ -179,8 +179,9 @@ final class RetainedLookups {
         needMembers.add(new NeedsMembers(lookup, clock.millis() + graceMillis));
         // Loading the members of a neighborhood is slow, so the SUBSCRIBE waits for them only if one of its topic
         // filters matches a retained message.
-        if (lookup.requests().stream().allMatch(request -> table.matching(request.subscription.topicFilter(), 1)
-                .isEmpty())) {
+        if (lookup.requests().stream()
+                .allMatch(request ->
+                        table.matching(request.subscription.topicFilter(), 1).isEmpty())) {
             lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
         }
     }

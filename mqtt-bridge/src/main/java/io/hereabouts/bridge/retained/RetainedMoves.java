@@ -202,8 +202,9 @@ public final class RetainedMoves implements MoveListener {
     private void assumeMoves(String client, Predicate<Subscription> mayHaveMoved) {
         if (!places.isEmpty()) {
             var trail = new Trail(List.of(NOWHERE), senders.copies().count(), /* isJitter= */ false);
-            subscriptions.ofClient(client).stream().filter(mayHaveMoved).forEach(each -> queueOf(client)
-                    .add(each.key(), trail, /* isAssumed= */ true));
+            subscriptions.ofClient(client).stream()
+                    .filter(mayHaveMoved)
+                    .forEach(each -> queueOf(client).add(each.key(), trail, /* isAssumed= */ true));
         }
     }
 

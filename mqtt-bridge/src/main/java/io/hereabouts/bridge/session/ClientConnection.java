@@ -17,7 +17,11 @@ public interface ClientConnection extends Link {
      * @param will null if the CONNECT has no will
      */
     record Request(
-            String client, boolean cleanStart, long expirySeconds, Identity identity, @Nullable ClientWill will) {}
+            String client,
+            boolean cleanStart,
+            long expirySeconds,
+            Identity identity,
+            @Nullable ClientWill will) {}
 
     /**
      * The result of a client's authentication.

@@ -225,9 +225,11 @@ final class Connects {
             // The task refers to the connection by number, so that it does not keep a closed connection in memory while
             // Kafka is unavailable.
             long number = connection.number();
-            writer.whenStored(own, () -> of(own.client)
-                    .filter(waiting -> waiting.number() == number)
-                    .ifPresent(waiting -> stored(own, waiting)));
+            writer.whenStored(
+                    own,
+                    () -> of(own.client)
+                            .filter(waiting -> waiting.number() == number)
+                            .ifPresent(waiting -> stored(own, waiting)));
         }
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class SessionGrants implements Grants {
 
     /** @param acl null for a user who has been removed */
-    private record Cached(long version, Admission admission, @Nullable Acl acl, EntityScope readable) {}
+    private record Cached(
+            long version, Admission admission, @Nullable Acl acl, EntityScope readable) {}
 
     private final AccessControl access;
     private final String client;

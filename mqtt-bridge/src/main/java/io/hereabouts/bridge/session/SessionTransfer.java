@@ -176,8 +176,9 @@ public final class SessionTransfer {
         put(client, TAKEN, SessionKey.CLAIM, Framing.encode(new SessionClaim(to.value(), null, !resumed, null)));
         evictions.merge(client, 1, Integer::sum);
         writer.afterCommit(() -> {
-            ids.stream().flatMap(id -> registry.find(client, id).stream()).forEach(claim -> claim.keys()
-                    .forEach(writer::delete));
+            ids.stream()
+                    .flatMap(id -> registry.find(client, id).stream())
+                    .forEach(claim -> claim.keys().forEach(writer::delete));
             evictions.computeIfPresent(client, (same, count) -> count == 1 ? null : count - 1);
         });
     }

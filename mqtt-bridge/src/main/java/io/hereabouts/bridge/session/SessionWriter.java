@@ -48,7 +48,10 @@ final class SessionWriter {
      *
      * @param stopped the result of {@link #stop} if this is the last commit; otherwise null
      */
-    private record Commit(List<Runnable> waiters, boolean endsRound, @Nullable CompletableFuture<Void> stopped) {}
+    private record Commit(
+            List<Runnable> waiters,
+            boolean endsRound,
+            @Nullable CompletableFuture<Void> stopped) {}
 
     private final Executor loop;
     private final InstantSource clock;

@@ -54,8 +54,9 @@ final class GroupFailovers {
         this.logs = logs;
         this.rerouter = rerouter;
         this.clock = clock;
-        peers.checkpoint(peers.self().value()).ifPresent(last -> last.getFailovers()
-                .forEach(each -> rerouted.put(new Share(each.getEdge(), each.getGroup()), each.getOffset())));
+        peers.checkpoint(peers.self().value())
+                .ifPresent(last -> last.getFailovers()
+                        .forEach(each -> rerouted.put(new Share(each.getEdge(), each.getGroup()), each.getOffset())));
     }
 
     /**
@@ -77,9 +78,10 @@ final class GroupFailovers {
      * once the failed edge has restarted and read past the entry's offset, or has deleted its checkpoint.
      */
     List<GroupFailover> progress() {
-        rerouted.entrySet().removeIf(each -> peers.checkpoint(each.getKey().edge())
-                .map(last -> last.getRead() >= each.getValue())
-                .orElse(true));
+        rerouted.entrySet()
+                .removeIf(each -> peers.checkpoint(each.getKey().edge())
+                        .map(last -> last.getRead() >= each.getValue())
+                        .orElse(true));
         return rerouted.entrySet().stream()
                 .map(each ->
                         new GroupFailover(each.getKey().edge(), each.getKey().group(), each.getValue()))

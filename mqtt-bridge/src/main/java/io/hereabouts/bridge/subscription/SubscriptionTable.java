@@ -155,9 +155,10 @@ public final class SubscriptionTable {
         }
         account(subscription, 1);
         changeListeners.forEach(listener -> listener.changed(previous, subscription));
-        key.name().ifPresent(name -> constrained
-                .computeIfAbsent(ClientFilter.of(subscription), absent -> new LinkedHashMap<>(2))
-                .put(name, key));
+        key.name()
+                .ifPresent(name -> constrained
+                        .computeIfAbsent(ClientFilter.of(subscription), absent -> new LinkedHashMap<>(2))
+                        .put(name, key));
         if (subscription.mayMatchStatuses()) {
             toStatuses
                     .computeIfAbsent(subscription.client(), client -> new LinkedHashSet<>())
@@ -380,8 +381,9 @@ public final class SubscriptionTable {
 
     /** Visits the subscriptions that have a constraint. The time does not depend on the plain subscriptions. */
     public void forEachConstrained(Consumer<Subscription> each) {
-        constrained.values().forEach(byName -> byName.values()
-                .forEach(key -> each.accept(Objects.requireNonNull(get(key)))));
+        constrained
+                .values()
+                .forEach(byName -> byName.values().forEach(key -> each.accept(Objects.requireNonNull(get(key)))));
     }
 
     /** Returns a view of the subscriptions whose geofence or moving stage has the resolver's area with this id. */

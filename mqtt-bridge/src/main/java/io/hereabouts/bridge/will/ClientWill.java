@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param admission how the client was authenticated; null without a security file
  */
 public record ClientWill(
-        String key, Publication publication, long delaySeconds, long bytes, @Nullable StoredAdmission admission) {
+        String key,
+        Publication publication,
+        long delaySeconds,
+        long bytes,
+        @Nullable StoredAdmission admission) {
 
     /** The estimated memory of the objects that hold a will. */
     private static final int OVERHEAD_BYTES = 700;

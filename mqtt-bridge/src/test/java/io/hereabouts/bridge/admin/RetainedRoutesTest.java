@@ -12,9 +12,7 @@ import org.locationtech.jts.geom.Geometry;
 class RetainedRoutesTest {
 
     /** A square with a small bump and a small hole, and a small island. */
-    private static final Area AREA = (Area)
-            GeofenceCodec.read(
-                    """
+    private static final Area AREA = (Area) GeofenceCodec.read("""
             MULTIPOLYGON (((0 0, 1 0, 1 1, 0.5 1.001, 0 1, 0 0), (0.5 0.5, 0.501 0.5, 0.501 0.501, 0.5 0.5)),
               ((2 0, 2.001 0, 2.001 0.001, 2 0)))""");
 

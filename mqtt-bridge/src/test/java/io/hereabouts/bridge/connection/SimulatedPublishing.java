@@ -48,8 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedPublishing implements AutoCloseable {
 
     private static final EdgeId EDGE = EdgeId.of("e");
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish:
               - {topic: read, entity: '{payload.id}'}
               - {topic: list, each: payload, entity: '{item.id}', to: item}

@@ -396,10 +396,7 @@ class EventsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             detect=enter                                  | detect: needs geofence
             geofence=AROUND (5);detect=leave              | detect: unknown event 'leave'
             geofence=AROUND (5);detect=dwell              | dwell: is missing

@@ -15,8 +15,7 @@ final class ClientBytes {
     static final byte[] PINGREQ = bytes("PINGREQ {}");
     static final byte[] DISCONNECT = bytes("DISCONNECT {}");
     static final byte[] WEBSOCKET_PING = bytes("89 80 00000000");
-    static final byte[] UPGRADE = ascii(
-            """
+    static final byte[] UPGRADE = ascii("""
             GET /mqtt HTTP/1.1\r
             Host: edge\r
             Upgrade: websocket\r

@@ -322,8 +322,9 @@ class RequestQueueSimulationTest {
         assertThat(writes).filteredOn(write -> write.qos() == 2).isSortedAccordingTo(asSent);
         assertThat(writes.stream().map(write -> List.of(write.packet().number(), write.item())))
                 .doesNotHaveDuplicates();
-        assertThat(writes.stream().filter(write -> write.qos() == 2).map(write -> write.packet()
-                        .message()))
+        assertThat(writes.stream()
+                        .filter(write -> write.qos() == 2)
+                        .map(write -> write.packet().message()))
                 .doesNotHaveDuplicates();
         // A message that the edge has refused, such as one without a resolver, may be overtaken before it comes again.
         for (int qos = 1; qos <= 2; qos++) {
@@ -444,18 +445,16 @@ class RequestQueueSimulationTest {
         }
 
         void send(Message message) {
-            String topic =
-                    switch (message.kind()) {
-                        case LARGE -> "read";
-                        case LIST -> "list";
-                        default -> "t";
-                    };
-            String payload =
-                    switch (message.kind()) {
-                        case LARGE -> "{%22id%22: %22a%22}" + " ".repeat(17_000);
-                        case LIST -> "[{%22id%22: %221%22}, {%22id%22: %222%22}, {%22id%22: %223%22}]";
-                        default -> "";
-                    };
+            String topic = switch (message.kind()) {
+                case LARGE -> "read";
+                case LIST -> "list";
+                default -> "t";
+            };
+            String payload = switch (message.kind()) {
+                case LARGE -> "{%22id%22: %22a%22}" + " ".repeat(17_000);
+                case LIST -> "[{%22id%22: %221%22}, {%22id%22: %222%22}, {%22id%22: %223%22}]";
+                default -> "";
+            };
             byte[] packet = bytes("%s { '%s' %s { user-property 'n' '%d' %s } \"%s\" }"
                     .formatted(
                             message.qos() == 0 ? "PUBLISH" : "PUBLISH-QOS" + message.qos(),

@@ -166,8 +166,9 @@ class StoredOutboxTest {
         assertThat(passed.isEmpty()).isTrue();
         assertThat(passed.progress.position(at(0)))
                 .returns(100L, LogPosition::offset)
-                .returns(at(100).watermarks().toList(), position -> position.watermarks()
-                        .toList());
+                .returns(
+                        at(100).watermarks().toList(),
+                        position -> position.watermarks().toList());
         assertThat(notPassed.backlog()).isEqualTo(new Outboxes.Backlog(0, 3));
         assertThat(notPassed.progress.offset).isEqualTo(3);
     }

@@ -207,8 +207,9 @@ class RetainedMovesSimulationTest {
             Message message = next.message();
             var included = Objects.requireNonNull(
                     versions.restrict(new Routed(stored.delivery(), stored.ref(), message), now));
-            edge.fanOut().expand(handles, message, included, List.of()).forEach(recipient -> edge.outboxes()
-                    .offer(recipient, stored.ref(), message, now));
+            edge.fanOut()
+                    .expand(handles, message, included, List.of())
+                    .forEach(recipient -> edge.outboxes().offer(recipient, stored.ref(), message, now));
             edge.outboxes().flush();
             checkReceived();
             for (String client : CLIENTS) {

@@ -60,8 +60,9 @@ class RefusalLogTest {
             refuse("\r\n\033[2J" + rightToLeft + "x".repeat(60_000), "10.0.0." + i);
         }
 
-        assertThat(log.recent()).hasSize(50).allMatch(refusal -> refusal.toString()
-                .matches("[ -~…]{1,500}"));
+        assertThat(log.recent())
+                .hasSize(50)
+                .allMatch(refusal -> refusal.toString().matches("[ -~…]{1,500}"));
         assertThat(audit.lines()).isNotEmpty().allMatch(line -> line.matches("[ -~…]{1,500}"));
     }
 

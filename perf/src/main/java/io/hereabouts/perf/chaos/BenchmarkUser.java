@@ -17,8 +17,7 @@ final class BenchmarkUser {
     static final String NAME = "perf";
     static final String PASSWORD = PasswordHash.newSecret();
 
-    private static final String SECURITY_FILE =
-            """
+    private static final String SECURITY_FILE = """
             users:
               %s: {password: '%s', roles: [client]}
             roles:

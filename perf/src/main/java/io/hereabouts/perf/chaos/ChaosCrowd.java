@@ -213,8 +213,10 @@ final class ChaosCrowd implements AutoCloseable {
         }
 
         CompletableFuture<?> connectAndSubscribe() {
-            return client.async().connect(RoamingClients.PERSISTENT_SESSION).thenCompose(connack -> client.async()
-                    .subscribe(MqttPackets.subscription(topic(), MqttQos.EXACTLY_ONCE)));
+            return client.async()
+                    .connect(RoamingClients.PERSISTENT_SESSION)
+                    .thenCompose(connack ->
+                            client.async().subscribe(MqttPackets.subscription(topic(), MqttQos.EXACTLY_ONCE)));
         }
 
         private void received(Mqtt5Publish publish) {

@@ -56,8 +56,7 @@ final class ChaosStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosStack.class);
     private static final String LOOPBACK = "127.0.0.1";
 
-    private static final String ROLE =
-            """
+    private static final String ROLE = """
             {publish: [{topics: '#', about: anything}],
              subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}],
              permissions: [read-world, read-state]}

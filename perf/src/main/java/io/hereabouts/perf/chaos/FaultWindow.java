@@ -145,9 +145,10 @@ final class FaultWindow {
      */
     List<String> violations() {
         List<String> lines = new ArrayList<>();
-        List.of(outside, order).forEach(guarantee -> guarantee
-                .violations()
-                .forEach(line -> lines.add("VIOLATED: " + guarantee.description() + ": " + line)));
+        List.of(outside, order)
+                .forEach(guarantee -> guarantee
+                        .violations()
+                        .forEach(line -> lines.add("VIOLATED: " + guarantee.description() + ": " + line)));
         return lines;
     }
 

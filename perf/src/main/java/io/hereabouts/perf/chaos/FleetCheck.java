@@ -97,8 +97,7 @@ final class FleetCheck implements AutoCloseable {
                   - {topic: 'fleet/{id}', entity: 'vehicle/{id}', location: {lon: /lon, lat: /lat, time: /time}}
                 subscriptions:
                   depot: {geofence: '%s', detect: '%s'}
-                """
-                .formatted(GeofenceCodec.write(depot(city)), DETECTION.words());
+                """.formatted(GeofenceCodec.write(depot(city)), DETECTION.words());
     }
 
     static Geometry zone(SeededCity city) {

@@ -91,8 +91,7 @@ final class FleetRules implements AutoCloseable {
 
     /** Stores the next version of the rules, and returns when both edges and the tracker use it. */
     void change() throws MeasurementException, InterruptedException {
-        String rules =
-                """
+        String rules = """
                 collections:
                   center: {topic: 'fleet/#', geofences: {stages: [{categories: [zone], filter: "id == '%1$s'"}]}}
                   kiosks-%3$s: {topic: 'fleet/#', geofences: {stages: [{categories: [kiosk]}]}, distance: 50}
@@ -101,8 +100,7 @@ final class FleetRules implements AutoCloseable {
                   temporary-%3$s: {topic: 'fleet/#', raise: 'payload.lat > %2$s && payload.lon != %3$s'}
                 history:
                   fleet: {topic: 'fleet/#'}
-                """
-                        .formatted(city.centralZone(), alarmLatitude, versions);
+                """.formatted(city.centralZone(), alarmLatitude, versions);
         try {
             stack.wiring().applyRules(FleetCheck.devices(city) + rules);
         } catch (IllegalStateException e) {

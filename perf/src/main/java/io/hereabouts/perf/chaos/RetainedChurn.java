@@ -47,15 +47,13 @@ final class RetainedChurn implements AutoCloseable {
 
     private static final String ITEM = PREFIX + "scooter-";
     private static final String NOTICE = PREFIX + "notice-";
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
             each: /scooters
             to: '%1$s{item.id}'
             entity: '%1$s{item.id}'
             location: {lon: item.lon, lat: item.lat}
             fields: {range: item.range}
-            """
-                    .formatted(ITEM);
+            """.formatted(ITEM);
 
     /** The time between two rounds, each of which publishes a warning and replaces an item of the feed. */
     private static final long ROUND_MILLIS = 250;

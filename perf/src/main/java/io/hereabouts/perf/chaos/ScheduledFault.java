@@ -40,21 +40,19 @@ record ScheduledFault(int number, int at, Fault fault, Part part, int seconds, i
     /** Describes the fault without its number and start time, as in {@code SIGKILL edge-0, started again after 3 s}. */
     String description() {
         String after = " after " + seconds + " s";
-        String what =
-                switch (fault) {
-                    case EDGE, ROUTER, RESOLVER, KAFKA -> "SIGKILL " + part + ", started again" + after;
-                    case DISK -> "SIGKILL " + part + ", started again without its data" + after;
-                    case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
-                    case OUTAGE -> part + " stopped, started again" + after;
-                    case TRUNCATION ->
-                        "SIGKILL " + part + ", started again without the last " + seconds + " s of messages";
-                    case AHEAD -> "clock stepped ahead repeatedly for " + seconds + " s";
-                    case BACK -> "clock stepped back by an hour, all processes started again";
-                    case POSTGIS -> "PostGIS stopped, started again" + after;
-                    case CUT -> "clients of " + part + " disconnected, restored" + after;
-                    case BROKER -> "SIGKILL the next broker, started again when the stack has recovered";
-                    case MOVE -> moves + " moves";
-                };
+        String what = switch (fault) {
+            case EDGE, ROUTER, RESOLVER, KAFKA -> "SIGKILL " + part + ", started again" + after;
+            case DISK -> "SIGKILL " + part + ", started again without its data" + after;
+            case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
+            case OUTAGE -> part + " stopped, started again" + after;
+            case TRUNCATION -> "SIGKILL " + part + ", started again without the last " + seconds + " s of messages";
+            case AHEAD -> "clock stepped ahead repeatedly for " + seconds + " s";
+            case BACK -> "clock stepped back by an hour, all processes started again";
+            case POSTGIS -> "PostGIS stopped, started again" + after;
+            case CUT -> "clients of " + part + " disconnected, restored" + after;
+            case BROKER -> "SIGKILL the next broker, started again when the stack has recovered";
+            case MOVE -> moves + " moves";
+        };
         return fault.killsEdge() && moves > 0 ? moves + " moves, " + what + "; its clients move" : what;
     }
 

@@ -91,16 +91,21 @@ final class DeviceLoad implements AutoCloseable {
 
     /** Lets each device create its session, subscribe and disconnect. Returns the devices per second. */
     double createSessions(List<Integer> devices) throws MeasurementException, InterruptedException {
-        return run("new sessions", devices, window, device -> retrying(() -> subscribe(device))
-                .thenCompose(LoadClient::disconnect));
+        return run(
+                "new sessions",
+                devices,
+                window,
+                device -> retrying(() -> subscribe(device)).thenCompose(LoadClient::disconnect));
     }
 
     /** Lets the first devices create their sessions, subscribe and stay connected. */
     void stayConnected(int count) throws MeasurementException, InterruptedException {
         woken.set(0, count);
-        run("connections", IntStream.range(0, count).boxed().toList(), window, device -> retrying(
-                        () -> subscribe(device))
-                .thenAccept(open -> connected.put(device, open)));
+        run(
+                "connections",
+                IntStream.range(0, count).boxed().toList(),
+                window,
+                device -> retrying(() -> subscribe(device)).thenAccept(open -> connected.put(device, open)));
     }
 
     /** Connects the backend, in place of any earlier connections. Its last connection receives the reports. */

@@ -12,8 +12,7 @@ final class DeviceLogins {
     static final String OPERATOR = "operator";
 
     private static final String SECRET = PasswordHash.newSecret();
-    private static final String SECURITY_FILE =
-            """
+    private static final String SECURITY_FILE = """
             password-files:
               - {path: '%s', roles: [device]}
               - {path: '%s', roles: [operator]}

@@ -345,9 +345,12 @@ final class Load implements AutoCloseable {
     }
 
     private Round begin() {
-        Round round = new Round(rounds.size(), plan, () -> brokers.stream()
-                .map(broker -> broker.cpuTime().get().orElse(Duration.ZERO))
-                .reduce(Duration.ZERO, Duration::plus));
+        Round round = new Round(
+                rounds.size(),
+                plan,
+                () -> brokers.stream()
+                        .map(broker -> broker.cpuTime().get().orElse(Duration.ZERO))
+                        .reduce(Duration.ZERO, Duration::plus));
         rounds.add(round);
         current = round;
         return round;

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param cpuTime supplies the CPU time that the broker's process has used so far, or empty if the process is unknown;
  *     it first waits until the broker has processed all publications
  */
-record MeasuredBroker(String name, MqttAddress address, @Nullable Login login, Supplier<Optional<Duration>> cpuTime) {
+record MeasuredBroker(
+        String name, MqttAddress address, @Nullable Login login, Supplier<Optional<Duration>> cpuTime) {
 
     static final String URL_SYNTAX = "mqtt://[user:password@]host:port";
 

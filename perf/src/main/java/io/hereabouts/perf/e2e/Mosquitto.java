@@ -46,9 +46,10 @@ record Mosquitto(Process process, MeasuredBroker broker) implements AutoCloseabl
         configuration.addAll(authentication);
         try (TempDirectory directory = TempDirectory.create()) {
             Process process = launch(Files.write(directory.path().resolve("mosquitto.conf"), configuration));
-            Mosquitto mosquitto =
-                    new Mosquitto(process, new MeasuredBroker("Mosquitto", address, null, () -> process.info()
-                            .totalCpuDuration()));
+            Mosquitto mosquitto = new Mosquitto(
+                    process,
+                    new MeasuredBroker(
+                            "Mosquitto", address, null, () -> process.info().totalCpuDuration()));
             try {
                 mosquitto.awaitListening();
                 return mosquitto;

@@ -114,8 +114,9 @@ public final class GeofenceIndexBenchmark extends Benchmark {
         }
         List<Timed> timed = time(queries, lookups);
         lookups.clear();
-        Timed best = Collections.min(timed.subList(1, timed.size()), Comparator.comparingDouble(each -> each.micros()
-                .median()));
+        Timed best = Collections.min(
+                timed.subList(1, timed.size()),
+                Comparator.comparingDouble(each -> each.micros().median()));
         Timed scan = time(sizes + ": matching, scan", queries.subList(0, SCANS), location ->
                 (int) fences.stream().filter(fence -> fence.covers(location)).count());
         result.figure(scan.micros())

@@ -207,10 +207,11 @@ public final class KafkaCluster implements AutoCloseable {
     }
 
     private static boolean hasInSync(TopicDescription topic, Set<Integer> ids) {
-        return topic.partitions().stream().allMatch(partition -> partition.isr().stream()
-                .map(Node::id)
-                .collect(Collectors.toSet())
-                .equals(ids));
+        return topic.partitions().stream()
+                .allMatch(partition -> partition.isr().stream()
+                        .map(Node::id)
+                        .collect(Collectors.toSet())
+                        .equals(ids));
     }
 
     @Override

@@ -169,8 +169,13 @@ public final class MobilityBenchmark extends Benchmark {
             throws InterruptedException {
         Map<Routing, List<Outcome>> outcomes = simulate(setup);
         for (Figure figure : FIGURES) {
-            report(result, scenario, figure, outcomes, routing -> Optional.ofNullable(figure.published.get(routing))
-                    .map(values -> values.get(Setup.BROKERS.indexOf(setup.brokers()))));
+            report(
+                    result,
+                    scenario,
+                    figure,
+                    outcomes,
+                    routing -> Optional.ofNullable(figure.published.get(routing))
+                            .map(values -> values.get(Setup.BROKERS.indexOf(setup.brokers()))));
         }
         if (setup.brokers() == SWEPT_BROKERS) {
             outcomes.forEach((routing, runs) -> runs.stream()

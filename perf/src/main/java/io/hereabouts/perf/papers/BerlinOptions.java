@@ -45,8 +45,7 @@ public final class BerlinOptions implements Benchmark.Options {
 
     private static final double MIN_SHARE = 0.0005;
     private static final double MAX_SHARE = 0.01;
-    private static final String IN_AN_AREA =
-            """
+    private static final String IN_AN_AREA = """
             {"stages": [{"references": [%s], "categories": ["detector", "road"], "where": {"relation": "intersects"}}]}""";
 
     /** A resolved neighborhood: its descriptor as JSON, and its entities, of which there is at least one. */

@@ -77,8 +77,9 @@ final class GeoBrokerBenchmark extends Benchmark {
             for (int number = 0; number < clients * CITIES.size(); number++) {
                 workload.run(run.new Client(number / clients, random), random, number);
             }
-            run.events.stream().sorted(Comparator.comparingDouble(Event::at)).forEach(event -> event.action()
-                    .run());
+            run.events.stream()
+                    .sorted(Comparator.comparingDouble(Event::at))
+                    .forEach(event -> event.action().run());
             Measurement with = Measurement.single(name + ": to edges, with regions", "messages", run.withRegions);
             Measurement without = Measurement.single(name + ": to edges, without", "messages", run.withoutRegions);
             result.figure(Measurement.single(name + ": published", "messages", run.published))

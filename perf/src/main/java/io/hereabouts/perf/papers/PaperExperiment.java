@@ -75,8 +75,8 @@ enum PaperExperiment {
     }
 
     private static List<Integer> upTo(int most, List<Integer> xs) {
-        return xs.subList(
-                0, Math.max(3, (int) xs.stream().filter(x -> x <= most).count()));
+        return xs.subList(0, Math.max(3, (int)
+                xs.stream().filter(x -> x <= most).count()));
     }
 
     String paperInMemory() {

@@ -24,8 +24,7 @@ final class PaperResolutions {
     private static final int MIN_QUERIES = 3;
     private static final double THOUSANDTH = 0.001;
     private static final double SHARE_OF_STAGES = 0.05;
-    private static final String DETECTORS_IN_AREA =
-            """
+    private static final String DETECTORS_IN_AREA = """
             {"stages": [{"references": [%s], "categories": ["detector"], "where": {"relation": "coveredBy"}}]}""";
 
     private final PaperRounds plan;

@@ -49,9 +49,10 @@ class ChaosIT {
         assertNothingLost(result);
         assertThat(figures(result, ".*recovery time")).as("each fault happened").hasSize(8);
         assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", MOVES, MOVES));
-        assertThat(figures(result, "move from a killed edge.*")).singleElement().satisfies(figure -> assertThat(
-                        figure.rounds())
-                .hasSize(MOVES / FaultSchedule.MOVES_PER_KILL * ChaosLoad.CLIENTS_PER_EDGE));
+        assertThat(figures(result, "move from a killed edge.*"))
+                .singleElement()
+                .satisfies(figure -> assertThat(figure.rounds())
+                        .hasSize(MOVES / FaultSchedule.MOVES_PER_KILL * ChaosLoad.CLIENTS_PER_EDGE));
         assertThat(result.invariants())
                 .filteredOn(invariant -> invariant.of().matches("crowd: .*(delivered|Session Present 1)"))
                 .hasSize(3)

@@ -99,9 +99,10 @@ class BenchmarksIT {
     void shouldRefuseARunningStackThatOthersUse() {
         try (Busy others = new Busy(stack.mqttPort())) {
             // The benchmark watches the stack for one second. On a busy machine, the client can pause for longer.
-            await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> assertThatThrownBy(
-                            () -> Benchmarks.run("e2e publish" + TINY_LOAD, stack.options()))
-                    .hasMessageContaining("others use this stack"));
+            await().atMost(Duration.ofMinutes(3))
+                    .untilAsserted(
+                            () -> assertThatThrownBy(() -> Benchmarks.run("e2e publish" + TINY_LOAD, stack.options()))
+                                    .hasMessageContaining("others use this stack"));
         }
     }
 

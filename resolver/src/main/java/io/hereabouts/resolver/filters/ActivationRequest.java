@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param input the request's position in the Kafka topic {@code interests}; null if the resolver made the request
  *     itself to restore an interest, in which case no reply is sent
  */
-record ActivationRequest(Interest interest, long requestId, @Nullable InputOffset input) {}
+record ActivationRequest(
+        Interest interest, long requestId, @Nullable InputOffset input) {}

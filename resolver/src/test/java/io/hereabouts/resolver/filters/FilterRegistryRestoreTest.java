@@ -89,9 +89,11 @@ class FilterRegistryRestoreTest {
         Decision late = next.join(new ActivationRequest(newcomer(), 2, new InputOffset(0, 2)), "a");
         assertThat(late.resolutions()).isEmpty();
         assertThat(late.writes()).isEmpty();
-        assertThat(late.replies()).singleElement().satisfies(reply -> assertThat(
-                        Objects.requireNonNull(reply.refusal()).reason())
-                .contains("unknown entity '" + GONE + "'"));
+        assertThat(late.replies())
+                .singleElement()
+                .satisfies(reply -> assertThat(
+                                Objects.requireNonNull(reply.refusal()).reason())
+                        .contains("unknown entity '" + GONE + "'"));
         assertThat(next.join(request(ID, 3), "a").replies())
                 .extracting(Reply::outcome)
                 .containsExactly(Outcome.KNOWN);

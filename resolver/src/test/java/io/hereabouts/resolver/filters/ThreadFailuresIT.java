@@ -150,8 +150,9 @@ class ThreadFailuresIT {
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
                 EntitiesFeed feed = EntitiesFeed.start(kafka, TOPICS, world, full)) {
             assertThat(feed.awaitReady(Duration.ofDays(1))).isFalse();
-            assertThat(feed.dead()).hasValueSatisfying(reason -> assertThat(reason)
-                    .startsWith("Thread hereabouts-entities has died: java.lang.OutOfMemoryError"));
+            assertThat(feed.dead())
+                    .hasValueSatisfying(reason -> assertThat(reason)
+                            .startsWith("Thread hereabouts-entities has died: java.lang.OutOfMemoryError"));
         }
     }
 

@@ -168,10 +168,11 @@ public final class DeviceExpression {
             }
         });
         try {
-            return JsonValues.toJson(compiled.program().eval(name -> Optional.of(variables.apply(name))
-                    .filter(value -> !value.isMissingNode())
-                    .map(value ->
-                            values.toCel(name.equals("payload") ? VariablePath.prune(value, ofPayload) : value))));
+            return JsonValues.toJson(compiled.program()
+                    .eval(name -> Optional.of(variables.apply(name))
+                            .filter(value -> !value.isMissingNode())
+                            .map(value -> values.toCel(
+                                    name.equals("payload") ? VariablePath.prune(value, ofPayload) : value))));
         } catch (CelEvaluationException | ExhaustedException e) {
             budget.charge(STEPS_PER_FAILURE);
             throw new FailedException(

@@ -71,8 +71,9 @@ final class Operands {
 
     private static void collect(
             CelNavigableExpr node, Set<String> names, CelVariableResolver variables, List<Operand> found) {
-        operand(node.expr(), names, variables).ifPresentOrElse(found::add, () -> node.children()
-                .forEach(child -> collect(child, names, variables, found)));
+        operand(node.expr(), names, variables)
+                .ifPresentOrElse(
+                        found::add, () -> node.children().forEach(child -> collect(child, names, variables, found)));
     }
 
     /**

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param payload null if the payload is unknown or too large, so that a filter that needs it must accept the message
  */
-public record ClearedContent(List<UserProperty> properties, @Nullable ByteBuffer payload) {
+public record ClearedContent(
+        List<UserProperty> properties, @Nullable ByteBuffer payload) {
 
     public static final ClearedContent UNKNOWN = new ClearedContent(List.of(), null);
 

@@ -54,8 +54,11 @@ public sealed interface Constraint {
     /**
      * A constraint whose only condition is that the entity is in a neighborhood. Routers test that without the edge.
      */
-    record InNeighborhood(Name id, NeighborhoodId neighborhood, String descriptor, @Nullable NeighborhoodId unmarked)
-            implements Named {}
+    record InNeighborhood(
+            Name id,
+            NeighborhoodId neighborhood,
+            String descriptor,
+            @Nullable NeighborhoodId unmarked) implements Named {}
 
     /**
      * A constraint with at least one condition that only the edge can test: a geofence, a moving stage, a content

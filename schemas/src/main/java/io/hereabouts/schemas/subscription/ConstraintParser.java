@@ -54,7 +54,11 @@ public final class ConstraintParser {
      * @param text the reason string of the SUBACK
      * @param property the name of the user property whose value is invalid; null if the text does not blame one value
      */
-    public record Invalid(String reason, ReasonCode code, String text, @Nullable String property) implements Result {
+    public record Invalid(
+            String reason,
+            ReasonCode code,
+            String text,
+            @Nullable String property) implements Result {
         public Invalid(String reason, ReasonCode code, String text) {
             this(reason, code, text, null);
         }

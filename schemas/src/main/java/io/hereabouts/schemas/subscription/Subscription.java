@@ -67,7 +67,11 @@ public record Subscription(
      * @param identifier the Subscription Identifier; null if the client sent none
      */
     public record Options(
-            int qos, boolean noLocal, boolean retainAsPublished, int retainHandling, @Nullable Integer identifier) {}
+            int qos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            int retainHandling,
+            @Nullable Integer identifier) {}
 
     /**
      * The identity of a subscription. A new subscription replaces an existing one with the same key.

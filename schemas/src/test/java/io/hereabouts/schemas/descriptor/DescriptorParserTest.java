@@ -187,8 +187,7 @@ class DescriptorParserTest {
 
     @Test
     void shouldSelectOnlyAMovingStage() throws Exception {
-        String two =
-                """
+        String two = """
     {"stages": [{"references": ["a"], "categories": ["x"], "moving": %s},
                 {"from": [0], "moving": true}]%s}""";
         NeighborhoodDescriptor moving = parser.parse(two.formatted(false, ""));

@@ -26,11 +26,7 @@ class ContentFilterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         properties.k == 'a'; true
         has(properties.k); true
         .properties['k'] == 'a'; true
@@ -57,11 +53,7 @@ class ContentFilterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         payload.speed > 50; TRUE
         payload.speed == 57 && payload.ratio < 1; TRUE
         payload.speed * 2 > 100 && 100 - payload.speed == 43 && payload.speed % 2 == 1; TRUE
@@ -137,11 +129,7 @@ class ContentFilterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         payload.speed > > 50; column 17: '>' is not expected here
         payload.speed <; column 16: the expression is incomplete
         (payload.speed < 5; column 19: the expression is incomplete

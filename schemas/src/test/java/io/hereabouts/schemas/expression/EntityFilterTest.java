@@ -13,11 +13,7 @@ class EntityFilterTest {
     private static final Map<String, String> PROPERTIES = Map.of("tier", "gold", "docks", "12");
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         properties.tier == 'gold' && id.startsWith('site/'); true
         int(properties.docks) > 10; true
         !has(properties.closed); true
@@ -30,11 +26,7 @@ class EntityFilterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         id == '' || payload.a; column 13: undeclared reference to 'payload'
         name == 'a'; column 1: undeclared reference to 'name' (did you mean 'properties.name'?)
         properties.docks > 10; column 18: found no matching overload

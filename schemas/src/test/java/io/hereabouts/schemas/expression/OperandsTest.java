@@ -10,11 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OperandsTest {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
                     payload.speed > 60 || payload.speed < 5; {"speed": 57};    payload.speed is 57
                     payload.speed > 60;                      {"speed": "57"};  payload.speed is "57"
                     has(payload.a.b) && topic == 'x';        {"a": 1};         payload.a.b is missing, topic is "t"

@@ -40,10 +40,7 @@ class GeofenceCodecTest {
             "{\"_type\":\"location\",\"lat\":52.5,\"lon\":13.4,\"acc\":12,\"tst\":1700000000}");
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         circle(13.4 52.5,500)                               | POINT (13.4 52.504) | POINT (13.4 52.505)
         CIRCLE (0 90, 1000)                                 | POINT (-77 89.995)  | POINT (0 89.99)
         ENVELOPE (170, -170, 10, -10)                       | POINT (-180 10)     | POINT (0 0)
@@ -64,10 +61,7 @@ class GeofenceCodecTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         CIRCLE (13.4, 52.5, 500)             | expected CIRCLE (lon lat, meters)
         CIRCLE (52.5 113.4, 500)             | is outside
         AROUND (-1)                          | not negative

@@ -49,10 +49,7 @@ class ReadingTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     {"a": 1.0, "b": [2, "x"]} | {"b":[2,"x"],"a":1}      | true
                     on                        | on                       | true
                     {"a":1,"b":2}             | {"a":2,"b":1}            | false

@@ -20,10 +20,7 @@ class AreaNameTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         AROUND (bus/7, 500)               | around(bus/7,500)
         ENTITY (site/depot)               | site/depot
         CIRCLE (13.4000001 52.5, 300)     | circle(13.4,52.5,300)
@@ -37,8 +34,7 @@ class AreaNameTest {
 
     @Test
     void shouldNameEventsAfterTheReferencesOfAMovingStage() {
-        String descriptor =
-                """
+        String descriptor = """
                 {"stages": [{"categories": ["road/major"]},
                             {"from": [0], "moving": true, "where": {"relation": "dwithin", "distance": 30}}],
                  "select": [1]}""";

@@ -53,12 +53,10 @@ class ApicurioIT {
     private static final String API = "/apis/ccompat/v7";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final String DETECTOR =
-            """
+    private static final String DETECTOR = """
             {"type": "record", "name": "Detector", "fields": [{"name": "id", "type": "string"}]}""";
 
-    private static final String READING =
-            """
+    private static final String READING = """
             {"type": "record", "name": "Reading", "fields": [
               {"name": "detector", "type": "Detector"},
               {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}},
@@ -66,8 +64,7 @@ class ApicurioIT {
                "type": ["null", {"type": "bytes", "logicalType": "decimal", "precision": 4, "scale": 1}]}
             ]}""";
 
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
             {"entity": "{/detector/id}", "to": "avro/{/detector/id}", "time": "/at", "time-format": "epoch-micros",
              "fields": {"speed": "/speed"}}""";
 

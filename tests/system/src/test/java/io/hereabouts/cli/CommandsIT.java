@@ -52,8 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandsIT {
 
     /** The security file. Every client may use {@code a/#}, but only authenticated users may use {@code own/#}. */
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               alice: {password: '%s', roles: [anybody, owner]}
               localhost: {roles: [anybody, owner]}
@@ -261,17 +260,13 @@ class CommandsIT {
         assertThat(mqtt("pub", "-t", "a/b", "-m", "inside", "-q", "1", "--entity", "d1")
                         .code())
                 .isZero();
-        Path csv = Files.writeString(
-                directory.resolve("readings.csv"),
-                """
+        Path csv = Files.writeString(directory.resolve("readings.csv"), """
                 id,time,speed
                 d1,2024-03-01T10:00:00Z,57
                 d1,yesterday,58
                 d2,2024-03-01T09:00:00Z,12
                 """);
-        Files.writeString(
-                directory.resolve("mapping.json"),
-                """
+        Files.writeString(directory.resolve("mapping.json"), """
                 {"entity": "{/id}", "to": "a/{/id}", "time": "/time", "time-zone": "UTC",
                  "fields": {"speed": "/speed"}}
                 """);
@@ -403,8 +398,9 @@ class CommandsIT {
                     .isZero();
         }
         assertThat(subscriber.result.get().out().lines())
-                .satisfiesExactly(line -> assertThat(line).contains("\"first\""), line -> assertThat(line)
-                        .contains("\"second\""));
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("\"first\""),
+                        line -> assertThat(line).contains("\"second\""));
     }
 
     @Test
@@ -560,9 +556,10 @@ class CommandsIT {
         };
         assertThat(CommandResult.of(expand, "--dry-run").out()).containsPattern(heard);
         // Each attempt resumes the previous one, and gets one step further.
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        CommandResult.of(expand, "--timeout", "1").err())
-                .containsPattern(heard));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                CommandResult.of(expand, "--timeout", "1").err())
+                        .containsPattern(heard));
     }
 
     @Test

@@ -19,14 +19,11 @@ class CompletionIT {
                 directory.resolve("completion"),
                 CommandResult.of(new String[] {"completion"}).out());
         Files.writeString(directory.resolve("hereabouts"), "#!/bin/sh\necho \"completed: $*.\"\n");
-        Files.writeString(
-                directory.resolve("keys"),
-                """
+        Files.writeString(directory.resolve("keys"), """
                 . ./completion
                 %1$s wo\tgen\t--he\t
                 %1$s sub --neighborhood-i\t
-                """
-                        .formatted(command));
+                """.formatted(command));
 
         String output = ShellCommand.run(
                 "chmod +x hereabouts && PATH=$PWD:$PATH bash --norc -i <keys",

@@ -188,12 +188,14 @@ class ComposeFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {BASE, SECURE, CLUSTER})
     void shouldBoundTheLogOfEveryContainer(String file) throws IOException {
-        assertThat(servicesWithImage(file)).isNotEmpty().allSatisfy((name, service) -> assertThat(
-                        service.path("logging").toString())
-                .as(name)
-                .isIn(
-                        "{\"driver\":\"none\"}",
-                        "{\"driver\":\"json-file\",\"options\":{\"max-size\":\"10m\",\"max-file\":\"5\"}}"));
+        assertThat(servicesWithImage(file))
+                .isNotEmpty()
+                .allSatisfy(
+                        (name, service) -> assertThat(service.path("logging").toString())
+                                .as(name)
+                                .isIn(
+                                        "{\"driver\":\"none\"}",
+                                        "{\"driver\":\"json-file\",\"options\":{\"max-size\":\"10m\",\"max-file\":\"5\"}}"));
     }
 
     @Test

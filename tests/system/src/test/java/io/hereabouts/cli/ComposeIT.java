@@ -272,8 +272,7 @@ class ComposeIT {
         Path depots = Files.writeString(directory.resolve("depots.csv"), "id,lon,lat\n1,11.5,48.1\n");
         cli("world", "import", depots.toString(), "--category", "yard");
         Wiring.of(Settings.load(Optional.empty(), addresses, environment("tracker")))
-                .applyRules(
-                        """
+                .applyRules("""
                         collections: {yards: {geofences: {stages: [{categories: [yard]}]}, distance: 50}}
                         history: {fleet: {topic: 'fleet/#'}}
                         """);
@@ -293,15 +292,17 @@ class ComposeIT {
             }
         }
 
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        dashboard.show("2024-05-04", "van/7", "speed"))
-                .hasSize(6)
-                .containsEntry("$entity", List.of("van/7"))
-                .containsEntry("$field", List.of("speed"))
-                .containsEntry("positions", List.of("van/7|2024-05-04 10:04:00+00|11.5|48.4"))
-                .containsEntry("field", List.of("1714816800|20|10|30"))
-                .containsEntry("visits", List.of("yard/1|yards|2024-05-04 10:01:00+00|2024-05-04 10:02:00+00|60"))
-                .hasEntrySatisfying("track", fixes -> assertThat(fixes).hasSize(5)));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(dashboard.show("2024-05-04", "van/7", "speed"))
+                        .hasSize(6)
+                        .containsEntry("$entity", List.of("van/7"))
+                        .containsEntry("$field", List.of("speed"))
+                        .containsEntry("positions", List.of("van/7|2024-05-04 10:04:00+00|11.5|48.4"))
+                        .containsEntry("field", List.of("1714816800|20|10|30"))
+                        .containsEntry(
+                                "visits", List.of("yard/1|yards|2024-05-04 10:01:00+00|2024-05-04 10:02:00+00|60"))
+                        .hasEntrySatisfying("track", fixes -> assertThat(fixes).hasSize(5)));
 
         // Compose runs the script at every start.
         dashboard.createRole();

@@ -205,8 +205,9 @@ class ConnectIT {
                 .map(letter -> header(letter, "source-offset") + " " + header(letter, "reason"))
                 .containsExactly("1 json", "2 json", "3 undecodable");
         awaitMetric(sink, "hereabouts_sink_dead_letters_total{reason=\"too_long\"}", 1);
-        assertThat(stack.deadLetters("bad.out")).singleElement().satisfies(letter -> assertThat(letter.value())
-                .hasSizeGreaterThan(3_000));
+        assertThat(stack.deadLetters("bad.out"))
+                .singleElement()
+                .satisfies(letter -> assertThat(letter.value()).hasSizeGreaterThan(3_000));
         assertThat(http(sink).status("/health/ready")).isEqualTo(200);
         assertThat(http(source).status("/health/ready")).isEqualTo(200);
         assertFails("is the input of a running source", "sink", "-t", "#", "--to", "bad.in");
@@ -294,14 +295,19 @@ class ConnectIT {
 
             ChildProcess first =
                     source("history", "--from", "history", "--since", "2024-03-02T00:00Z", "--rate", "2", "--replayed");
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(first.output())
-                    .contains("none of the first published entities is in the world model", "'sensor/d1'", "'d1'"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(first.output())
+                            .contains(
+                                    "none of the first published entities is in the world model",
+                                    "'sensor/d1'",
+                                    "'d1'"));
             first.terminate(TIMEOUT);
             stack.produce(List.of(recordOfDay(3)));
             awaitMetric(stack.restart(first), "hereabouts_source_published_total", 1);
 
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscriber.payloads())
-                    .containsExactly("{\"day\":2}", "{\"day\":3}"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(subscriber.payloads()).containsExactly("{\"day\":2}", "{\"day\":3}"));
             Mqtt5Publish message = subscriber.received().element();
             assertThat(MqttPackets.propertyValues(message, "event-time")).containsExactly("2024-03-02T12:00:00Z");
             assertThat(MqttPackets.propertyValues(message, "replayed")).containsExactly("true");
@@ -354,9 +360,10 @@ class ConnectIT {
             }
             producing.get();
 
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            values("chaos.out", 0).stream().distinct().count())
-                    .isEqualTo(produced.get()));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    values("chaos.out", 0).stream().distinct().count())
+                            .isEqualTo(produced.get()));
         }
         Map<String, String> ids = new HashMap<>();
         Map<String, Integer> last = new HashMap<>();

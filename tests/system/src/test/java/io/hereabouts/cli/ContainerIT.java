@@ -54,8 +54,9 @@ class ContainerIT {
         Launcher.linkInto(installEntrypoint());
 
         try (ShellCommand container = new ShellCommand("./entrypoint " + command, image, environment)) {
-            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(container.output())
-                    .contains("console: http://127.0.0.1:" + console));
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(
+                            () -> assertThat(container.output()).contains("console: http://127.0.0.1:" + console));
             await().atMost(Duration.ofMinutes(1)).until(() -> new Http(http).status("/health/ready") == 200);
             new Socket(OTHER_ADDRESS, mqtt).close();
             new Socket(OTHER_ADDRESS, console).close();
@@ -88,9 +89,11 @@ class ContainerIT {
     void shouldDocumentCommandsThatPublishOnlyOnLoopbackAndKeepTheData() throws IOException {
         List<String> commands = dockerRuns("docs/guides/installation.md");
 
-        assertThat(commands).hasSize(2).allSatisfy(command -> assertThat(command)
-                .contains(" -p 127.0.0.1:1883:1883 ", " -p 127.0.0.1:8080:8080 ")
-                .doesNotContainPattern(" -p (?!127\\.0\\.0\\.1:)| -P | --net"));
+        assertThat(commands)
+                .hasSize(2)
+                .allSatisfy(command -> assertThat(command)
+                        .contains(" -p 127.0.0.1:1883:1883 ", " -p 127.0.0.1:8080:8080 ")
+                        .doesNotContainPattern(" -p (?!127\\.0\\.0\\.1:)| -P | --net"));
         assertThat(commands.get(1)).contains(" -v hereabouts-data:/var/lib/hereabouts ");
         assertThat(ROOT.resolve("deploy/docker/Dockerfile")).content().contains("\nWORKDIR /var/lib/hereabouts\n");
     }

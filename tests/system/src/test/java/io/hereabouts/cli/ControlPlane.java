@@ -50,17 +50,14 @@ final class ControlPlane implements AutoCloseable {
         int port = Ports.free();
         UUID token = UUID.randomUUID();
         Files.writeString(directory.resolve("tokens.csv"), token + ",admin,admin,system:masters\n");
-        Files.writeString(
-                directory.resolve("kubeconfig"),
-                """
+        Files.writeString(directory.resolve("kubeconfig"), """
                 apiVersion: v1
                 kind: Config
                 clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
                 users: [{name: admin, user: {token: "%s"}}]
                 contexts: [{name: test, context: {cluster: test, user: admin}}]
                 current-context: test
-                """
-                        .formatted(port, key.certificate(), token));
+                """.formatted(port, key.certificate(), token));
         serve(
                 "etcd --data-dir=etcd",
                 "--listen-client-urls=" + etcd,
@@ -133,10 +130,8 @@ final class ControlPlane implements AutoCloseable {
     }
 
     private void report(String namespace, String pod, String phase) {
-        String status =
-                """
-                {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}"""
-                        .formatted(phase, phase.equals("Running") ? "True" : "False", Instant.now());
+        String status = """
+                {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}""".formatted(phase, phase.equals("Running") ? "True" : "False", Instant.now());
         // The patch fails if a controller has deleted the pod in the meantime, and that is harmless.
         var unused = run("kubectl", "-n", namespace, "patch", "pod", pod, "--subresource=status", "-p", status);
     }

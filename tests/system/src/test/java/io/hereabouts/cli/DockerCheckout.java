@@ -23,8 +23,7 @@ final class DockerCheckout {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** A function, because the image is built from the real script. It drops Compose's own progress lines. */
-    private static final String CLI =
-            """
+    private static final String CLI = """
             ./hereabouts() {
                 { docker compose run --rm -T cli "$@" 2>&1 >&3 | sed -uE '/^ *(Creating|Container) /d' >&2; } 3>&1
             }
@@ -38,14 +37,11 @@ final class DockerCheckout {
 
     DockerCheckout(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
-        ShellCommand.run(
-                """
+        ShellCommand.run("""
                 tar -c --exclude target --exclude node_modules --exclude .git --exclude ./data --exclude ./.env \\
                     --exclude ./security --exclude ./tls --exclude ./docker-compose.override.yml . \\
                     | (umask 027 && tar -x --no-same-permissions -C "$COPY")
-                """,
-                Path.of("../.."),
-                Map.of("COPY", directory.toString()));
+                """, Path.of("../.."), Map.of("COPY", directory.toString()));
         // A new file outside of target would make Docker build the image again.
         Path target = Files.createDirectory(directory.resolve("target"));
         environment.put(

@@ -180,8 +180,7 @@ class DockerRehearsalIT {
                 checkout.directory.resolve("target/mosquitto.conf"), "listener " + port + "\nallow_anonymous true\n");
         started.add(new ShellCommand(
                 "PATH=$PATH:/usr/sbin mosquitto -c target/mosquitto.conf", checkout.directory, Map.of()));
-        checkout.run(
-                """
+        checkout.run("""
                 cat >>.env <<END
                 COMPOSE_PROFILES=source
                 SOURCE_URL=mqtt://host.docker.internal:%d
@@ -191,8 +190,7 @@ class DockerRehearsalIT {
                 SOURCE_MQTT_PASSWORD=secret
                 END
                 docker compose up -d
-                """
-                        .formatted(port));
+                """.formatted(port));
         checkout.awaitHealthy();
         try (MqttTestClient subscriber = client(ADMIN, "admin/subscriber").connect();
                 MqttTestClient device = MqttTestClient.connected(port, "device")) {
@@ -210,9 +208,10 @@ class DockerRehearsalIT {
         String address = checkout.run(
                 "docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' " + container);
         String api = "curl -sS http://" + address + ":9090/api/v1/";
-        eventually().untilAsserted(() -> assertThat(checkout.run(api + "query -d 'query=sum(up)'"))
-                .as("two edges and four other servers")
-                .contains(",\"6\"]"));
+        eventually()
+                .untilAsserted(() -> assertThat(checkout.run(api + "query -d 'query=sum(up)'"))
+                        .as("two edges and four other servers")
+                        .contains(",\"6\"]"));
         assertThat(checkout.run(api + "rules")).contains("HereaboutsProcessDown");
         checkout.run("docker compose --profile monitoring rm --stop --force prometheus");
     }
@@ -261,8 +260,9 @@ class DockerRehearsalIT {
         eventually().until(() -> checkout.run("./hereabouts doctor || true").contains("has refused the security file"));
         assertThat(checkout.run("! deploy/docker/rolling-restart 2>&1")).contains("replaced nothing");
         replaceSecurityFile(valid);
-        eventually().untilAsserted(() -> assertThat(checkout.run("./hereabouts doctor || true"))
-                .doesNotContain("FAILED"));
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(checkout.run("./hereabouts doctor || true")).doesNotContain("FAILED"));
 
         checkout.run(block(OPERATIONS, "## Rolling upgrades", "sh", 0));
 

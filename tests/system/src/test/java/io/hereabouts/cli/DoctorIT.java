@@ -75,14 +75,16 @@ class DoctorIT {
     @Test
     @Order(1)
     void shouldBeGreenOnAnEmptyWorld() throws Exception {
-        assertThat(doctor(0)).hasSize(12).allSatisfy((check, state) -> assertThat(state)
-                .as(check)
-                .isEqualTo(
-                        switch (check) {
-                            case "round trip", "tracker", "history" -> "SKIPPED";
-                            case "durability" -> "WARNING";
-                            default -> "OK";
-                        }));
+        assertThat(doctor(0))
+                .hasSize(12)
+                .allSatisfy((check, state) -> assertThat(state)
+                        .as(check)
+                        .isEqualTo(
+                                switch (check) {
+                                    case "round trip", "tracker", "history" -> "SKIPPED";
+                                    case "durability" -> "WARNING";
+                                    default -> "OK";
+                                }));
     }
 
     @Test
@@ -377,9 +379,11 @@ class DoctorIT {
     }
 
     private void awaitDoctor(String pattern) {
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().untilAsserted(() -> assertThat(
-                        run("doctor", "-p", String.valueOf(mqttPort)).out())
-                .containsPattern(pattern));
+        await().atMost(Duration.ofMinutes(1))
+                .pollInSameThread()
+                .untilAsserted(() -> assertThat(
+                                run("doctor", "-p", String.valueOf(mqttPort)).out())
+                        .containsPattern(pattern));
     }
 
     private void applyRules(String example) throws Exception {

@@ -50,13 +50,15 @@ class HelmInstallIT {
         assertThat(installed).hasSize(9).containsKeys("hereabouts-edge-0", "hereabouts-edge-1");
         assertThat(names(namespace, "persistentvolumeclaims"))
                 .containsExactly("data-hereabouts-tracker-0", "data-hereabouts-tracker-1");
-        await().atMost(ControlPlane.TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.list(namespace, "poddisruptionbudgets"))
-                .hasSize(4)
-                .allSatisfy(budget -> {
-                    assertThat(budget.at("/status/currentHealthy").asInt()).isEqualTo(2);
-                    assertThat(budget.at("/status/disruptionsAllowed").asInt()).isOne();
-                }));
+        await().atMost(ControlPlane.TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.list(namespace, "poddisruptionbudgets"))
+                        .hasSize(4)
+                        .allSatisfy(budget -> {
+                            assertThat(budget.at("/status/currentHealthy").asInt())
+                                    .isEqualTo(2);
+                            assertThat(budget.at("/status/disruptionsAllowed").asInt())
+                                    .isOne();
+                        }));
 
         deploy(namespace, Chart.ALL_FEATURES, "--set=settings.router\\.threads=2,edge.replicas=3")
                 .requireSuccess();
@@ -138,8 +140,9 @@ class HelmInstallIT {
     private static Map<String, String> pods(String namespace) throws IOException {
         return cluster.list(namespace, "pods").stream()
                 .filter(pod -> !isOfJob(pod))
-                .collect(Collectors.toMap(pod -> pod.at("/metadata/name").asText(), pod -> pod.at("/metadata/uid")
-                        .asText()));
+                .collect(Collectors.toMap(
+                        pod -> pod.at("/metadata/name").asText(),
+                        pod -> pod.at("/metadata/uid").asText()));
     }
 
     private static List<String> names(String namespace, String kind) throws IOException {

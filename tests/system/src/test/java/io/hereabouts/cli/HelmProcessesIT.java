@@ -177,8 +177,7 @@ class HelmProcessesIT {
 
     @Test
     void shouldPollAFeedWithItsMappingAndTheKeysOfItsSecret() throws Exception {
-        String feedValues =
-                """
+        String feedValues = """
                 feeds:
                   bikes:
                     url: %s
@@ -292,8 +291,7 @@ class HelmProcessesIT {
         edgeKey = EdgeKeystore.make(Files.createDirectory(directory.resolve("edge-keys")));
         secrets.put("mqtt-tls", Map.of("keystore.p12", Files.readAllBytes(edgeKey.keystore())));
         secrets.put("mqtt-tls-password", Map.of("password", Files.readAllBytes(edgeKey.passwordFile())));
-        String securityFile =
-                """
+        String securityFile = """
                 users:
                   alice: {password: '%s', roles: [operator]}
                 roles:
@@ -301,8 +299,7 @@ class HelmProcessesIT {
                     permissions: [read-world, administer]
                     publish: [{topics: '#', about: anything}]
                     subscribe: [{topics: ['#', '$hereabouts/events/#']}]
-                """
-                        .formatted(PasswordHash.of(PASSWORD));
+                """.formatted(PasswordHash.of(PASSWORD));
         secrets.put("security", Map.of("security.yaml", securityFile.getBytes(UTF_8)));
         secrets.put("webhooks", Map.of("slack", "https://example.org/".getBytes(UTF_8)));
     }

@@ -22,10 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HelmValuesIT {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     security.existingSecret=             | security.allowUnauthenticated=true
                     image.repository=                    | image.repository is not set
                     kafka.bootstrapServers=              | kafka.bootstrapServers is not set

@@ -34,8 +34,7 @@ import picocli.CommandLine;
 class HelpExamplesIT {
 
     private static final Path EXAMPLES = Path.of("../../docs/examples");
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish: [{topic: 'gps/{id}', entity: 'van/{id}', location: {lon: payload.lon, lat: payload.lat}}]
             history: {vans: {topic: 'gps/#'}}
             collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 100}}

@@ -161,9 +161,7 @@ class HereaboutsTest {
 
     @Test
     void shouldReadWithoutWritingAndWithoutKafka(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("world.geojson"),
-                """
+        Path file = Files.writeString(directory.resolve("world.geojson"), """
                 {"type": "FeatureCollection", "features": [
                   {"type": "Feature", "id": "a", "geometry": {"type": "Point", "coordinates": [1, 2]}},
                   {"type": "Feature", "id": "b", "geometry": {"type": "Point", "coordinates": [1, 92]}}]}

@@ -34,8 +34,7 @@ class KilledUpIT {
     private static final int KILLS = Integer.getInteger("hereabouts.up.kills", 2);
     private static final int BUSY_THREADS = Integer.getInteger("hereabouts.up.busy-threads", 0);
     private static final long SEED = Long.getLong("hereabouts.up.seed", System.nanoTime());
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish: [{topic: 'gps/{id}/#', entity: 'van/{id}'}]
             history: {vans: {topic: 'gps/#'}}
             alarms: {speeding: {topic: 'gps/#', raise: payload.speed > 50}}

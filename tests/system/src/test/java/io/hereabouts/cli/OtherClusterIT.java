@@ -244,9 +244,7 @@ class OtherClusterIT {
                 .replace("username=\"hereabouts\"", "username=\"guest\"")
                 .replace(KafkaSecurity.PASSWORD, password);
         Path file = Files.writeString(
-                Files.createTempFile(directory, command, ".properties"),
-                login
-                        + """
+                Files.createTempFile(directory, command, ".properties"), login + """
                         bootstrap.servers=%s
                         group.id=from-the-file
                         session.timeout.ms=4000
@@ -256,8 +254,7 @@ class OtherClusterIT {
                         acks=0
                         enable.auto.commit=true
                         auto.offset.reset=latest
-                        """
-                                .formatted(company.address()));
+                        """.formatted(company.address()));
         ChildProcess connector = started.add(Launcher.command(command, arguments)
                 .arguments("--cluster", file, "--kafka", own.address())
                 .environment(Map.of("HEREABOUTS_LOG", "DEBUG"))

@@ -43,13 +43,9 @@ final class PostgisWorldCommandsIT {
 
     @Test
     void shouldImportRowsByOwnRulesAndDeleteThoseThatAreGone(@TempDir Path directory) throws Exception {
-        String rules = "--osm-mapping="
-                + Files.writeString(
-                        directory.resolve("rules.json"),
-                        """
+        String rules = "--osm-mapping=" + Files.writeString(directory.resolve("rules.json"), """
                 {"rules": [{"keys": ["amenity"], "category": "furniture/{value}"}]}""");
-        String benches =
-                """
+        String benches = """
                 SELECT 'bench/' || n AS id, ST_SetSRID(ST_Point(13, n), 4326) AS geom, 'bench' AS amenity
                 FROM generate_series(1, 3) n""";
 
@@ -64,8 +60,7 @@ final class PostgisWorldCommandsIT {
 
     @Test
     void shouldNotHoldAllVerticesOfALargeImportForOneVersion() throws Exception {
-        String rivers =
-                """
+        String rivers = """
                 SELECT 'river/' || n AS id, 'river' AS category,
                        ST_Segmentize('SRID=4326;LINESTRING (13 52, 14 52)'::geometry, 0.0001) AS geom
                 FROM generate_series(1, 210) n""";
@@ -81,8 +76,7 @@ final class PostgisWorldCommandsIT {
         long before = version();
         try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());
                 Statement sql = connection.createStatement()) {
-            sql.execute(
-                    """
+            sql.execute("""
                     INSERT INTO hereabouts.entity (id, geom, categories)
                     SELECT 'tree/' || n, 'SRID=4326;POINT (13 52)', '{tree}' FROM generate_series(1, 1001) n""");
             String indexed = "SELECT to_regclass('hereabouts.entity_geom_' || md5('tree')) IS NOT NULL";

@@ -26,8 +26,7 @@ final class RestrictedKafka implements AutoCloseable {
 
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-    private static final String SETTINGS =
-            """
+    private static final String SETTINGS = """
             process.roles=broker,controller
             node.id=1
             log.dirs=%1$s
@@ -54,8 +53,7 @@ final class RestrictedKafka implements AutoCloseable {
             """;
 
     /** Runs a script with tools that only print their arguments. As with the policy, every change of settings fails. */
-    private static final String RECORD_CALLS =
-            """
+    private static final String RECORD_CALLS = """
             kafka-topics.sh() { printf '%s\\t' kafka-topics.sh "$@"; echo; }
             kafka-acls.sh() { printf '%s\\t' kafka-acls.sh "$@"; echo; }
             kafka-configs.sh() { printf '%s\\t' kafka-configs.sh "$@"; echo; return 1; }

@@ -178,10 +178,11 @@ class RestrictedKafkaIT {
         try (MqttTestClient van = MqttTestClient.connected(stack.mqttPort(), "van")) {
             van.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
             van.publish("fleet/1", MqttQos.AT_LEAST_ONCE, "{}", "entity", "van/1", "location", "geo:52.5,13.5");
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(van.payloads())
-                    .singleElement()
-                    .asString()
-                    .contains("\"enter\""));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(van.payloads())
+                            .singleElement()
+                            .asString()
+                            .contains("\"enter\""));
 
             assertThat(run(kafka.asUser(), "topics expand --partitions 3").err())
                     .contains("not authorized", "hereabouts.publications", "topics plan --expand-to");

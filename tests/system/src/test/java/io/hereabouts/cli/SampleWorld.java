@@ -7,8 +7,7 @@ import java.nio.file.Path;
 /** A small world: the zone z1, the detector d1 inside it, the detector d2 outside it, and one invalid entity. */
 final class SampleWorld {
 
-    private static final String WORLD =
-            """
+    private static final String WORLD = """
             {"type": "FeatureCollection", "features": [
               {"type": "Feature", "id": "z1", "properties": {"kind": "zone"},
                "geometry": {"type": "Polygon", "coordinates": [[[13,52],[14,52],[14,53],[13,53],[13,52]]]}},
@@ -21,8 +20,7 @@ final class SampleWorld {
             ]}
             """;
 
-    private static final String DESCRIPTOR =
-            """
+    private static final String DESCRIPTOR = """
             {"stages": [{"references": ["z1"],
                          "categories": ["detector"],
                          "where": {"relation": "within"}}]}

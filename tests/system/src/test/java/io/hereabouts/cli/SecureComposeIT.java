@@ -126,8 +126,9 @@ class SecureComposeIT {
             assertThat(stranger.tryConnect()).isEqualTo(0x86);
             assertThat(List.of(device, browser)).allMatch(MqttTestClient::isConnected);
             for (String id : List.of("admin", "browser")) {
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(https("/api/clients/" + id, "-uadmin:secret"))
-                        .contains(CLIENT));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(https("/api/clients/" + id, "-uadmin:secret"))
+                                .contains(CLIENT));
             }
         }
     }
@@ -188,9 +189,10 @@ class SecureComposeIT {
     void shouldWarnUntilUsersCannotTakeTheSameClientIds() throws IOException {
         writeSecurityFile("admin", "van");
         String[] doctor = {"doctor", "-u", "admin", "-P", "secret", "-p", String.valueOf(Ports.free())};
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        CommandResult.of(doctor, options(settings)).out())
-                .containsPattern("WARNING +client ids +user \"admin\" and user \"van\""));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                CommandResult.of(doctor, options(settings)).out())
+                        .containsPattern("WARNING +client ids +user \"admin\" and user \"van\""));
 
         Path file = directory.resolve("security.yaml");
         String limited = Files.readString(file).replace("{all: {", "{all: {client-ids: ['${username}'], ");

@@ -9,8 +9,7 @@ import java.util.List;
 /** The neighborhood of the detectors in one zone of the town that {@code world generate} imports. */
 final class TownNeighborhood {
 
-    static final String DESCRIPTOR =
-            """
+    static final String DESCRIPTOR = """
             {"stages": [{"references": ["zone/1"], "categories": ["detector"], "where": {"relation": "coveredBy"}}]}""";
 
     private TownNeighborhood() {}

@@ -69,10 +69,11 @@ class TutorialsIT {
             browser.follow(console);
             browser.seesMarkers("bus/1", "bus/2");
             // The slider ends up to eight seconds ago.
-            await().atMost(ShellCommand.TIMEOUT).untilAsserted(() -> assertThat(new Http(Integer.parseInt(consolePort))
-                            .get("/api/overview?at=" + Instant.now().minusSeconds(10))
-                            .body())
-                    .contains("bus/1"));
+            await().atMost(ShellCommand.TIMEOUT)
+                    .untilAsserted(() -> assertThat(new Http(Integer.parseInt(consolePort))
+                                    .get("/api/overview?at=" + Instant.now().minusSeconds(10))
+                                    .body())
+                            .contains("bus/1"));
             browser.photograph("demo");
 
             browser.find("#timeline .play").click();

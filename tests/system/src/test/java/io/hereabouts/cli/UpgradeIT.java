@@ -140,13 +140,7 @@ class UpgradeIT {
                     world.postgis.user=%s
                     world.postgis.password-file=%s
                     security.file=security.yaml
-                    """
-                            .formatted(
-                                    kafka.bootstrapServers(),
-                                    kafka.prefix(),
-                                    database.url(),
-                                    database.user(),
-                                    password));
+                    """.formatted(kafka.bootstrapServers(), kafka.prefix(), database.url(), database.user(), password));
             upgrade("Separate processes", this::assertEverythingContinues);
         }
         assertThat(home.resolve(SQLITE_HISTORY)).doesNotExist();
@@ -203,19 +197,14 @@ class UpgradeIT {
     }
 
     private void writeOldConfiguration(String storageSettings) throws IOException {
-        Files.writeString(
-                home.resolve("hereabouts.properties"),
-                """
+        Files.writeString(home.resolve("hereabouts.properties"), """
                 topics.partitions=2
                 http.port=0
                 mqtt.port=%s
                 console.port=%s
                 %s
-                """
-                        .formatted(mqttPort, consolePort, storageSettings));
-        Files.writeString(
-                home.resolve("rules.yaml"),
-                """
+                """.formatted(mqttPort, consolePort, storageSettings));
+        Files.writeString(home.resolve("rules.yaml"), """
                 publish:
                   - {topic: 'fleet/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}
                   - {topic: 'bikes/{id}', entity: 'bike/{id}', location: {lon: /lon, lat: /lat, time: /at}}
@@ -225,9 +214,7 @@ class UpgradeIT {
                 aggregates: {parked: {collection: customers, topic: 'fleet/#', fields: {north: {max: payload.lat}}}}
                 history: {fleet: {topic: 'fleet/#'}, fridges: {topic: 'fridges/#'}, parking: {topic: 'parking/#'}}
                 """);
-        Files.writeString(
-                home.resolve("parking.yaml"),
-                """
+        Files.writeString(home.resolve("parking.yaml"), """
                 each: /garages
                 to: 'parking/{item.id}'
                 entity: 'garage/{item.id}'
@@ -237,8 +224,7 @@ class UpgradeIT {
     }
 
     private void writeOldSecurityFile() throws Exception {
-        ShellCommand.run(
-                """
+        ShellCommand.run("""
                 cat >security.yaml <<END
                 users:
                   ann: {password: '$(echo secret | hereabouts password)', roles: [operator, reader]}
@@ -250,9 +236,7 @@ class UpgradeIT {
                     subscribe: [{topics: ['#', '\\$hereabouts/events/#']}]
                     permissions: [administer]
                 END
-                """,
-                home,
-                environment());
+                """, home, environment());
     }
 
     private MqttTestClient client(String id) {
@@ -361,8 +345,9 @@ class UpgradeIT {
         assertThat(pollGarages(Map.of("same", 1, "changed", 20))).contains("listed 2, changed 1, removed 1");
 
         awaitAnswer("state/garage/changed", "\"free\":20");
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(entities("prefix=garage/"))
-                .containsExactly("garage/changed", "garage/same"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(entities("prefix=garage/")).containsExactly("garage/changed", "garage/same"));
         awaitAnswer("state/garage/gone?at=" + stoppedAt, "\"free\":3");
         awaitAnswer("state/garage/changed?at=" + stoppedAt, "\"free\":2}");
     }

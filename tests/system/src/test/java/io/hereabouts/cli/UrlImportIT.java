@@ -46,8 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UrlImportIT {
 
     private static final String KEY = "s3cr3t";
-    private static final String MILL =
-            """
+    private static final String MILL = """
             {"type": "FeatureCollection", "features": [{"type": "Feature", "properties": {"nom": "Mill", "insee": "m1"},
              "geometry": {"type": "Point", "coordinates": [13.4, 52.5]}}]}""";
 
@@ -74,13 +73,9 @@ class UrlImportIT {
 
     @Test
     void shouldImportTheStationsOfGbfsWithoutOptions() throws Exception {
-        String version2 = serve(
-                "station_information.json",
-                """
+        String version2 = serve("station_information.json", """
                 {"data": {"stations": [{"station_id": "2351", "name": "Sogn", "lat": 59.9, "lon": 10.7}]}}""");
-        String version3 = serve(
-                KEY,
-                """
+        String version3 = serve(KEY, """
                 {"data": {"stations": [
                   {"station_id": "a-1", "name": [{"text": "Gare", "language": "fr"}], "lat": 48.8, "lon": 2.3,
                    "station_area": {"type": "Polygon", "coordinates": [[[2, 48], [3, 48], [3, 49], [2, 48]]]}},
@@ -135,15 +130,14 @@ class UrlImportIT {
         "csv, 403, 0, status 403"
     })
     void shouldChangeNothingAfterABadAnswer(String content, int status, int missingBytes, String error) {
-        String body =
-                switch (content) {
-                    case "csv" -> "id,lon,lat\n" + repeat("%d,13.4,52.5\n");
-                    case "cut json" -> "{\"data\": [" + repeat("{\"id\": %d, \"lon\": 13.4, \"lat\": 52.5},");
-                    case "cut geojson" -> MILL.substring(0, MILL.length() - 2) + ",";
-                    case "html" -> "<!DOCTYPE html>\n<p>Sorry, " + KEY + " has expired,\nlog in";
-                    case "vrt" -> "<OGRVRTDataSource><!-- <kml> --></OGRVRTDataSource>";
-                    default -> "Invalid key " + KEY + "\nTry again";
-                };
+        String body = switch (content) {
+            case "csv" -> "id,lon,lat\n" + repeat("%d,13.4,52.5\n");
+            case "cut json" -> "{\"data\": [" + repeat("{\"id\": %d, \"lon\": 13.4, \"lat\": 52.5},");
+            case "cut geojson" -> MILL.substring(0, MILL.length() - 2) + ",";
+            case "html" -> "<!DOCTYPE html>\n<p>Sorry, " + KEY + " has expired,\nlog in";
+            case "vrt" -> "<OGRVRTDataSource><!-- <kml> --></OGRVRTDataSource>";
+            default -> "Invalid key " + KEY + "\nTry again";
+        };
         String good = serve("good.csv", "id,lon,lat\ngood,13.4,52.5\n");
         String before = world("list", "--json").out();
 
@@ -208,10 +202,7 @@ class UrlImportIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     "numberMatched": 2                                        | has 1 of 2 items
                     "exceededTransferLimit": true                             | exceededTransferLimit
                     "links": [{"rel": "next", "href": "?page=2"}]             | a loop

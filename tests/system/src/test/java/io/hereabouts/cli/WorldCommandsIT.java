@@ -141,8 +141,7 @@ class WorldCommandsIT {
     @Test
     @Order(21)
     void shouldNeitherImportNorDeleteIfOgr2ogrFailsMidway() throws Exception {
-        String utm =
-                """
+        String utm = """
                 {"type": "FeatureCollection", "crs": {"type": "name", "properties": {"name": "EPSG:23033"}},
                  "features": [
                   {"type": "Feature", "geometry": {"type": "Point", "coordinates": [390000, 5820000]}},

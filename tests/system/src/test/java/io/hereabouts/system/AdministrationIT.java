@@ -50,8 +50,7 @@ class AdministrationIT {
     private static final String AREA = """
             {"stages": [{"references": ["zone/1"], "moving": true}]}""";
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               root: {password: '%1$s', roles: [device, operator]}
               chief: {password: '%1$s', roles: [operator, surveyor]}
@@ -72,8 +71,7 @@ class AdministrationIT {
                 relays: true
                 publish: [{topics: '#', about: anything}]
                 subscribe: [{topics: '#'}, {topics: fenced, geofences: true}]
-            """
-                    .replace("AREA", AREA);
+            """.replace("AREA", AREA);
 
     /** A stack with a console and the edges a and b, each with its own HTTP server. */
     private static final class TwoServedEdges extends Cluster {
@@ -404,11 +402,7 @@ class AdministrationIT {
         put("near", post.formatted(0.0101));
         put("far", post.formatted(0.01057));
         MqttTestClient surveying = client(first, "surveying", "ann").connect();
-        surveying.subscribe(
-                "t",
-                AT_LEAST_ONCE,
-                "neighborhood",
-                """
+        surveying.subscribe("t", AT_LEAST_ONCE, "neighborhood", """
                 {"stages": [{"references": ["zone/1"], "categories": ["post"],
                              "where": {"relation": "dwithin", "distance": 40}}]}""");
         surveying.subscribe("fenced", AT_LEAST_ONCE, "geofence", "ENTITY (zone/1)");

@@ -53,8 +53,7 @@ class AggregatesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final String TRAFFIC =
-            """
+    private static final String TRAFFIC = """
             aggregates:
               traffic:
                 for: {stages: [{categories: [district]}]}
@@ -66,8 +65,7 @@ class AggregatesIT {
                   speed: {mean: payload.speed, weight: payload.vehicles}
             """;
 
-    private static final String EXPECTED_TRAFFIC =
-            """
+    private static final String EXPECTED_TRAFFIC = """
             SELECT d.id, concat_ws(' ', count(s.id), count(r.id), sum(vehicles),
                 round(sum(speed * vehicles)::numeric / nullif(sum(vehicles), 0), 4))
             FROM site d LEFT JOIN site s ON s.id LIKE 'detector/%%' AND ST_Intersects(d.shape, s.shape)
@@ -269,12 +267,10 @@ class AggregatesIT {
     @Tag("real-data")
     void shouldAgreeWithPostgisOnTheBusesInEachDistrictOfAustin() throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
-        start(
-                """
+        start("""
                 collections: {districts: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}}
                 aggregates: {buses: {collection: districts, every: 1}}
-                """,
-                Austin.districts(austin.resolve("council-districts.geojson.gz")));
+                """, Austin.districts(austin.resolve("council-districts.geojson.gz")));
         database.sql("CREATE TABLE bus (id text PRIMARY KEY, at geometry)");
         Map<String, List<String[]>> byHour = Austin.day(austin).stream()
                 .collect(

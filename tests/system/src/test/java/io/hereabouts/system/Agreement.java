@@ -152,10 +152,12 @@ final class Agreement {
         checkSearch(
                 Map.of("max-age", "" + maxAge),
                 messages -> now - TownModel.measurement(messages).time() < maxAge);
-        checkSearch(Map.of("filter", "payload.load >= 0"), messages -> TownModel.value(messages, "load")
-                .flatMap(TownModel.Field::value)
-                .filter(Integer.class::isInstance)
-                .isPresent());
+        checkSearch(
+                Map.of("filter", "payload.load >= 0"),
+                messages -> TownModel.value(messages, "load")
+                        .flatMap(TownModel.Field::value)
+                        .filter(Integer.class::isInstance)
+                        .isPresent());
         for (Place district : Town.DISTRICTS) {
             checkSearch(
                     Map.of("within", "ENTITY (" + district.id() + ")"),

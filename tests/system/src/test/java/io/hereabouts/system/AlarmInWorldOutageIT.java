@@ -27,8 +27,7 @@ class AlarmInWorldOutageIT {
     @Test
     void shouldRaiseAlarmsAndReportEventsWhilePostgisIsDown(@TempDir Path directory) throws Exception {
         try (Cluster cluster = new Cluster(directory, 1)) {
-            cluster.applyRules(
-                    """
+            cluster.applyRules("""
                     collections:
                       yards: {geofences: {stages: [{categories: [yard]}]}, topic: 'vans/#'}
                     alarms:
@@ -73,13 +72,14 @@ class AlarmInWorldOutageIT {
             }
             office.publish("vans/7", AT_LEAST_ONCE, "{}", "entity", "van/7", "location", "POINT (2 1)");
 
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(office.received())
-                    .extracting(event -> event.getTopic() + " " + MqttPackets.propertyValue(event, "entity"))
-                    .containsExactly(
-                            "$hereabouts/events/named/raised yard/1",
-                            "$hereabouts/events/named/raised yard/2",
-                            "$hereabouts/events/yards/enter/yard/1 van/7",
-                            "$hereabouts/events/yards/enter/yard/2 van/7"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(office.received())
+                            .extracting(event -> event.getTopic() + " " + MqttPackets.propertyValue(event, "entity"))
+                            .containsExactly(
+                                    "$hereabouts/events/named/raised yard/1",
+                                    "$hereabouts/events/named/raised yard/2",
+                                    "$hereabouts/events/yards/enter/yard/1 van/7",
+                                    "$hereabouts/events/yards/enter/yard/2 van/7"));
             proxy.restore();
         }
     }

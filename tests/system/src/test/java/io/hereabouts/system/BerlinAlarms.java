@@ -23,16 +23,14 @@ import java.util.stream.Collectors;
 final class BerlinAlarms {
 
     /** The entries under {@code alarms}. */
-    static final String RULES =
-            """
+    static final String RULES = """
               slow: {topic: 'traffic/#', raise: 'payload.speed < 40'}
               busy: {topic: 'traffic/#', raise: 'payload.vehicles > 1500', clear: 'payload.vehicles < 500'}
               jam: {topic: 'traffic/#', raise: 'payload.speed < 40', for: 7200}
             """;
 
     /** A detector writes -1 if it has measured no speed. Such a reading is published without the field. */
-    private static final String EXPECTED_EVENTS =
-            """
+    private static final String EXPECTED_EVENTS = """
             WITH measured AS (
                 SELECT *, count(*) FILTER (WHERE speed >= 40) OVER (PARTITION BY detector ORDER BY time) AS run
                 FROM reading WHERE speed >= 0),

@@ -158,14 +158,12 @@ public final class Browser implements AutoCloseable {
     void openFramed(String page, String framed) {
         driver.get("about:blank");
         driver.get(page);
-        Object frame = driver.executeScript(
-                """
+        Object frame = driver.executeScript("""
                 const frame = document.createElement('iframe');
                 Object.assign(frame, {src: arguments[0], width: 800, height: 500});
                 document.body.append(frame);
                 return new Promise((resolve) => (frame.onload = () => resolve(frame)));
-                """,
-                framed);
+                """, framed);
         driver.switchTo().frame((WebElement) frame);
     }
 
@@ -327,8 +325,7 @@ public final class Browser implements AutoCloseable {
 
     /** @param coordinateOfId a JavaScript expression for the map coordinates of the entity {@code id} */
     private void seesInView(String coordinateOfId, String... ids) {
-        String idsOutOfView =
-                """
+        String idsOutOfView = """
                 const load = (module) => import(new URL(module, document.querySelector('[type=module]').src));
                 return load('map/map.js').then(async ({ map, geoJson }) => {
                     const [element, missing] = [map.getViewport(), []];
@@ -342,8 +339,7 @@ public final class Browser implements AutoCloseable {
                     }
                     return missing.join(' ');
                 });
-                """
-                        .formatted(coordinateOfId);
+                """.formatted(coordinateOfId);
         eventually(() -> assertThat(String.valueOf(driver.executeScript(idsOutOfView, List.of(ids))))
                 .as("the entities that are not in view")
                 .isEmpty());
@@ -351,8 +347,7 @@ public final class Browser implements AutoCloseable {
 
     /** Saves the page as {@code target/screenshots/WIDTH/NAME.png}, once the map has drawn its tiles. */
     public void photograph(String name) throws IOException {
-        evaluate(
-                """
+        evaluate("""
                 import(new URL('map/map.js', document.querySelector('[type=module]').src))
                     .then(({ map }) => new Promise((done) => (map.once('rendercomplete', () => done()), map.render())))
                 """);
@@ -362,8 +357,7 @@ public final class Browser implements AutoCloseable {
 
     /** Waits until the map paints a label that begins with the text. */
     void seesLabel(String text) {
-        String labelsOfNextFrame =
-                """
+        String labelsOfNextFrame = """
                 const [labels, context] = [[], document.querySelector('canvas.things').getContext('2d')];
                 context.fillText = (label) => labels.push(label);
                 const { repaint } = await import(new URL('map/things.js', document.querySelector('[type=module]').src));

@@ -45,8 +45,7 @@ class ConsoleAccessIT {
     private static final String SAME_SITE = "intranet.example.test";
     private static final String OTHER_SITE = "partner.test";
     private static final String AT_THE_VAN = "#map=14_0_0&entity=van/1";
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               admin: {password: '%1$s', roles: [admin]}
               '<b>viewer': {password: '%1$s', roles: [state]}
@@ -137,8 +136,9 @@ class ConsoleAccessIT {
         move("0.002");
         browser.sees("#messages", "fleet/1");
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(command("history", "track", "van/1", "--format=csv"))
-                .contains("0.001", "0.002"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(command("history", "track", "van/1", "--format=csv"))
+                        .contains("0.001", "0.002"));
         assertThat(command("state", "van/1")).contains("fleet/1");
         String link = fetch("api/history/track/van%2F1?format=csv&limit=1", "response.headers.get('Link')");
         assertThat(fetch(link.replaceFirst("<(.*)>.*", "$1"), "response.text()"))
@@ -194,8 +194,10 @@ class ConsoleAccessIT {
         logIn("customer");
         browser.seesLabel("van/1");
         move("0.05");
-        await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> assertThat(browser.evaluate("location.hash"))
-                .contains("map=16_0.05_0"));
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .untilAsserted(
+                        () -> assertThat(browser.evaluate("location.hash")).contains("map=16_0.05_0"));
         assertThat(browser.text("#inspector")).isEmpty();
 
         browser.evaluate("location.hash += '&entity=van/1'");
@@ -313,9 +315,7 @@ class ConsoleAccessIT {
 
     /** Returns whether the page offers itself as the target for a file that is dragged over it. */
     private boolean acceptsFiles() {
-        return Boolean.parseBoolean(
-                browser.evaluate(
-                        """
+        return Boolean.parseBoolean(browser.evaluate("""
                         (() => {
                             const dataTransfer = new DataTransfer();
                             dataTransfer.items.add(new File([], 'zones.csv'));

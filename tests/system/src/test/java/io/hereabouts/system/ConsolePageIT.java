@@ -71,8 +71,7 @@ class ConsolePageIT {
     private static final String SECOND_TEXT = "#f08c00";
     private static final String FORM = "dialog.sheet";
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               admin: {password: '%1$s', roles: [admin]}
               guest: {password: '%1$s', roles: [guest]}
@@ -120,9 +119,11 @@ class ConsolePageIT {
         /** Deletes the latest state of all entities, because the page shows every entity that has one. */
         void forgetEntities() throws Exception {
             api.expect(200, "POST", "state/forget", "{'prefix': ''}");
-            await().pollDelay(Duration.ZERO).atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            api.expect(200, "GET", "state", "").path("features"))
-                    .isEmpty());
+            await().pollDelay(Duration.ZERO)
+                    .atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(api.expect(200, "GET", "state", "").path("features"))
+                                    .isEmpty());
         }
 
         /** The console stays connected for a minute after it has published. */
@@ -319,8 +320,9 @@ class ConsolePageIT {
                 "{'type': 'Polygon', 'coordinates': [[[0.01, 0.01], [0.03, 0.01], [0.02, 0.03], [0.01, 0.01]]]}";
         api.expect(200, "PUT", "entities/yard%2F1", entity.formatted("yard", "Yard " + MARKUP, triangle));
         api.expect(200, "PUT", "entities/van%2F1", entity.formatted("van", van, null));
-        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
-                .anyMatch(gauge -> gauge.value() > 0));
+        await().atMost(TIMEOUT)
+                .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
+                        .anyMatch(gauge -> gauge.value() > 0));
         browser.setTimeZone("Europe/Oslo");
         openAs("admin", "Subscribe");
         browser.press("#subscription", "Subscribe");
@@ -348,8 +350,7 @@ class ConsolePageIT {
     /** Computes the contrast ratio of WCAG 2, whose level AA demands 4.5 for small text. */
     @Test
     void shouldGiveEveryKindOfBadgeEnoughContrast() {
-        String lowestContrast =
-                """
+        String lowestContrast = """
                 Math.min(...['', 'good', 'warn', 'bad'].map((tone) => {
                     const badge = document.body.appendChild(document.createElement('span'));
                     badge.className = `badge ${tone}`;
@@ -629,18 +630,12 @@ class ConsolePageIT {
     @OwnStack("changes the rules and the world model")
     void shouldColorImportedDistrictsByTheFreeSpacesOfTheirGarages(@TempDir Path directory) throws Exception {
         openAs("admin", "World");
-        importFile(
-                directory.resolve("districts.csv"),
-                2,
-                """
+        importFile(directory.resolve("districts.csv"), 2, """
                 id,name,wkt
                 east,Eastside,"POLYGON ((0.02 -0.03, 0.03 -0.03, 0.03 -0.015, 0.02 -0.015, 0.02 -0.03))"
                 west,Westside,"POLYGON ((0 -0.03, 0.015 -0.03, 0.015 -0.015, 0 -0.015, 0 -0.03))"
                 """);
-        importFile(
-                directory.resolve("garages.csv"),
-                3,
-                """
+        importFile(directory.resolve("garages.csv"), 3, """
                 id,name,lon,lat
                 1,Harbor,0.022,-0.028
                 2,Market,0.028,-0.017
@@ -738,21 +733,14 @@ class ConsolePageIT {
     @OwnStack("changes the rules and the world model")
     void shouldColorACrowdAndKeepItsAlarmsAndTheLabelsOfPlacesInSight(@TempDir Path directory) throws IOException {
         openAs("admin", "World");
-        importFile(
-                directory.resolve("parks.csv"),
-                2,
-                """
+        importFile(directory.resolve("parks.csv"), 2, """
                 id,name,category,wkt
                 park/1,%s,park,"POLYGON ((-0.02 0.01, 0 0.01, 0 0.02, -0.02 0.02, -0.02 0.01))"
                 park/2,East,park,"POLYGON ((0 0.01, 0.02 0.01, 0.02 0.02, 0 0.02, 0 0.01))"
-                """
-                        .formatted(MARKUP));
-        assertThat(
-                        browser.evaluate(
-                                """
+                """.formatted(MARKUP));
+        assertThat(browser.evaluate("""
                 fetch('api/rules/alarms/full', {method: 'PUT', headers: {'Content-Type': 'application/json'},
-                    body: '{"topic": "fleet/#", "raise": "payload.full"}'}).then(r => r.ok)"""))
-                .isEqualTo("true");
+                    body: '{"topic": "fleet/#", "raise": "payload.full"}'}).then(r => r.ok)""")).isEqualTo("true");
         StringBuilder scooters = new StringBuilder("id,time,lon,lat,speed\n");
         for (int i = 0; i < 2_100; i++) {
             scooters.append("%d,2017-03-21T08:00:00,%s\n".formatted(i, i % 2 == 0 ? "-0.02,-0.02,5" : "0.02,-0.02,25"));
@@ -922,8 +910,7 @@ class ConsolePageIT {
 
     /** Returns the labels of the standing messages on the map, by topic name, separated by '|'. */
     private String areaLabels() {
-        return browser.evaluate(
-                """
+        return browser.evaluate("""
                 import(new URL('map/map.js', document.querySelector('[type=module]').src)).then(({ map }) => map
                     .getAllLayers().find((layer) => layer.getDeclutter?.() === 'standing').getSource().getFeatures()
                     .sort((a, b) => a.get('message').topic.localeCompare(b.get('message').topic))
@@ -1122,8 +1109,9 @@ class ConsolePageIT {
     @OwnStack("changes the rules")
     void shouldOfferToRecordAReplayedDayAndThenShowItsTrackAndVisits(@TempDir Path directory) throws Exception {
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
-        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
-                .anyMatch(gauge -> gauge.value() > 0));
+        await().atMost(TIMEOUT)
+                .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
+                        .anyMatch(gauge -> gauge.value() > 0));
         replayADay(directory);
 
         openAs("admin", "Now");
@@ -1186,8 +1174,9 @@ class ConsolePageIT {
     @OwnStack("changes the rules")
     void shouldShowAReplayedDayAtTheTimeOfTheSlider(@TempDir Path directory) throws Exception {
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
-        await().atMost(TIMEOUT).until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
-                .anyMatch(gauge -> gauge.value() > 0));
+        await().atMost(TIMEOUT)
+                .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
+                        .anyMatch(gauge -> gauge.value() > 0));
         replayADay(directory);
         openAs("admin", "Now");
         browser.sees("#timeline", "The present", "20 Mar 2017, 17:00:00", "21 Mar 17:00");
@@ -1278,8 +1267,7 @@ class ConsolePageIT {
 
     /** Delays the page's requests for a past time, until it calls {@code release} or {@code fail}. */
     private void holdRequestsForThePast() {
-        browser.evaluate(
-                """
+        browser.evaluate("""
                 (() => {
                     const send = fetch;
                     const gate = new Promise((release, fail) => Object.assign(window, {release, fail, held: []}));
@@ -1294,9 +1282,7 @@ class ConsolePageIT {
 
     /** Replays a truck that stays in the zone for 20 minutes. The times are local, as those in the browser are. */
     private void replayADay(Path directory) throws IOException {
-        replay(
-                directory,
-                """
+        replay(directory, """
                 id,time,lon,lat,speed
                 9,2017-03-21T08:00:00,0.02,0.008,40
                 9,2017-03-21T08:05:00,0.005,0.008,0
@@ -1308,13 +1294,10 @@ class ConsolePageIT {
 
     private void replay(Path directory, String csv) throws IOException {
         Path day = Files.writeString(directory.resolve("day.csv"), csv);
-        Path mapping = Files.writeString(
-                directory.resolve("day.json"),
-                """
+        Path mapping = Files.writeString(directory.resolve("day.json"), """
                 {"entity": "truck/{/id}", "to": "trips/{/id}", "time": "/time", "time-zone": "%s",
                  "location": {"lon": "/lon", "lat": "/lat"}, "fields": {"speed": "/speed"}}
-                """
-                        .formatted(ZoneId.systemDefault()));
+                """.formatted(ZoneId.systemDefault()));
         int exitCode = Hereabouts.commandLine()
                 .execute(
                         "replay",

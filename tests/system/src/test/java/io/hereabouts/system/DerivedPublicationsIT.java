@@ -36,8 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DerivedPublicationsIT {
 
     /** The rate limit applies to a user, so the tests that share the stack each log in as a different user. */
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               slow: {password: '%1$s', roles: [slow]}
               dying: {password: '%1$s', roles: [slow]}
@@ -55,8 +54,7 @@ class DerivedPublicationsIT {
             """;
 
     /** The level {@code {site}} keeps the tests apart; see {@link #topic}. */
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish:
               - topic: '{site}/feed'
                 each: payload

@@ -53,8 +53,7 @@ class DeviceHabitsIT {
         MqttTestClient dispatcher = cluster.add(MqttTestClient.connected(stack.mqttPort(), "dispatcher"));
         dispatcher.subscribe("readings/vehicle/#", MqttQos.AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)");
         Instant parked = NOW.minus(Duration.ofHours(5));
-        String position =
-                """
+        String position = """
                 {'device': {'uniqueId': '9'}, 'position': {'fixTime': '%s', 'deviceTime': '%s', 'serverTime': '%2$s',
                  'valid': true, 'longitude': 8.6, 'latitude': 49.4, 'speed': 3, 'attributes': {'sos': %s}}}""";
         publish("server", "traccar", position.formatted(parked, parked, "0"));
@@ -107,14 +106,10 @@ class DeviceHabitsIT {
 
     @Test
     void shouldRecordEveryValueOfASenmlPackAtItsTime() {
-        publish(
-                "box",
-                "senml/7",
-                """
+        publish("box", "senml/7", """
                 [{'bn': 'urn:dev:mac:02a1:', 'bt': %d, 'bu': 'Cel', 'bv': 20, 'n': 'inside', 't': -20, 'v': 1},
                  {'n': 'outside', 't': -20, 'v': -15}, {'n': 'inside', 't': -10, 'v': 2}, {'n': 'inside', 'v': 3},
-                 {'bv': 0, 'u': 'lon', 'v': 9.5}, {'u': 'lat', 'v': 50.5}]"""
-                        .formatted(NOW.getEpochSecond()));
+                 {'bv': 0, 'u': 'lon', 'v': 9.5}, {'u': 'lat', 'v': 50.5}]""".formatted(NOW.getEpochSecond()));
 
         eventually(() -> {
             assertThat(series("box/7", "inside")).containsExactly(row(20, 21), row(10, 22), row(0, 23));
@@ -127,13 +122,9 @@ class DeviceHabitsIT {
 
     @Test
     void shouldKeepTheRawPayloadOfAnUplinkThatNobodyHasDecoded() {
-        publish(
-                "server",
-                "v3/farm/devices/cow/up",
-                """
+        publish("server", "v3/farm/devices/cow/up", """
                 {'end_device_ids': {'device_id': 'cow'}, 'received_at': '%s',
-                 'uplink_message': {'f_port': 2, 'frm_payload': 'AQID'}}"""
-                        .formatted(NOW));
+                 'uplink_message': {'f_port': 2, 'frm_payload': 'AQID'}}""".formatted(NOW));
         publish(
                 "server",
                 "application/1/device/a1/event/up",

@@ -39,8 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests publish rules on a secured stack, with Mosquitto's clients speaking MQTT 3.1.1. */
 class DeviceRulesIT {
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               mast: {password: '%1$s', roles: [all], location: 'POINT (1 1)'}
             anonymous: {roles: [all]}
@@ -53,8 +52,7 @@ class DeviceRulesIT {
             """;
 
     /** The level {@code {site}} keeps the tests apart; see {@link #topic}. */
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish:
               - {topic: '{site}/{kind}/state', entity: '{kind}/{username}'}
               - %s

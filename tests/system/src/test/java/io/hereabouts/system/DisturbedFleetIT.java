@@ -43,8 +43,7 @@ class DisturbedFleetIT {
     private static final String RANGE = "from=2017-03-20T00:00:00Z&to=2017-03-23T00:00:00Z";
 
     /** With a hysteresis, a fix at a border depends on the fixes before it, which may not have arrived yet. */
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               exact: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}
               tolerant: {geofences: {stages: [{categories: [district]}]}}
@@ -176,8 +175,9 @@ class DisturbedFleetIT {
             List<Visit> exact = visits(clean, "exact");
             assertThat(visits(disturbed, "exact")).as(bus.getKey()).containsExactlyInAnyOrderElementsOf(exact);
             List<Visit> tolerant = visits(disturbed, "tolerant");
-            assertThat(visits(clean, "tolerant")).as(bus.getKey()).allMatch(visit -> tolerant.stream()
-                    .anyMatch(each -> each.includesStartOf(visit)));
+            assertThat(visits(clean, "tolerant"))
+                    .as(bus.getKey())
+                    .allMatch(visit -> tolerant.stream().anyMatch(each -> each.includesStartOf(visit)));
             visits += exact.size();
         }
         assertThat(visits).isGreaterThan(tracks.size());
@@ -190,9 +190,10 @@ class DisturbedFleetIT {
         }
         Instant now = Instant.now();
         for (String path : List.of("history/track/none", "history/visits?entity=none")) {
-            await().atMost(TIMEOUT).ignoreExceptions().until(() -> Instant.parse(
-                            get(path).at("/recording/until").asText())
-                    .isAfter(now));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> Instant.parse(get(path).at("/recording/until").asText())
+                            .isAfter(now));
         }
     }
 

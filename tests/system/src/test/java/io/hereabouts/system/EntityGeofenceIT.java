@@ -181,9 +181,7 @@ class EntityGeofenceIT {
     @OwnStack("adds an edge")
     void shouldChargeTheAreaToTheRateLimit() throws Exception {
         put("county", GeometryCodec.readWkt(PARIS).buffer(1, 1_000));
-        Path file = Files.writeString(
-                stack.directory.resolve("security.yaml"),
-                """
+        Path file = Files.writeString(stack.directory.resolve("security.yaml"), """
                 anonymous: {roles: [office]}
                 roles: {office: {publish: [{topics: ["#"]}], permissions: [read-world], bytes-per-second: 80000}}
                 """);
@@ -243,11 +241,13 @@ class EntityGeofenceIT {
                         .connectWith()
                         .willPublish(MqttPackets.message(topic, QOS_1, "", "geofence", areaOf(depot)))
                         .send())
-                .isInstanceOfSatisfying(Mqtt5ConnAckException.class, e -> assertThat(e.getMqttMessage()
-                                .getReasonString()
-                                .orElseThrow()
-                                .toString())
-                        .startsWith("will: geofence: ENTITY is not supported in wills"));
+                .isInstanceOfSatisfying(
+                        Mqtt5ConnAckException.class,
+                        e -> assertThat(e.getMqttMessage()
+                                        .getReasonString()
+                                        .orElseThrow()
+                                        .toString())
+                                .startsWith("will: geofence: ENTITY is not supported in wills"));
 
         put(none, AROUND_PARIS);
         await().until(() -> !publish(publisher, "", areaOf(none)).refused());
@@ -258,16 +258,14 @@ class EntityGeofenceIT {
     void shouldRevealNothingWithoutReadWorld() throws Exception {
         put("gate", GeometryCodec.readWkt(PARIS));
         Path file = Files.writeString(
-                stack.directory.resolve("security.yaml"),
-                """
+                stack.directory.resolve("security.yaml"), """
                 users:
                   device: {password: "%1$s", roles: [sender]}
                   office: {password: "%1$s", roles: [sender, surveyor]}
                 roles:
                   sender: {publish: [{topics: ["#"]}]}
                   surveyor: {permissions: [read-world]}
-                """
-                        .formatted(Passwords.cheapHash("secret")));
+                """.formatted(Passwords.cheapHash("secret")));
         Edge north = stack.startEdge("north", config -> config.set("security.file", file));
         MqttTestClient device = login(north, "device");
 

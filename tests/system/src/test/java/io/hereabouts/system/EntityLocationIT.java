@@ -46,8 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EntityLocationIT {
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               mast: {password: '%1$s', roles: [all], location: 'POINT (2.3 48.8)'}
               tenant: {password: '%1$s', roles: [tenant]}
@@ -61,8 +60,7 @@ class EntityLocationIT {
                 publish: [{topics: '#', about: {entities: ['%2$s']}}]
                 subscribe: [{topics: '#'}]
             """;
-    private static final String RULES =
-            """
+    private static final String RULES = """
             publish:
               - {topic: 'lamp/{id}', entity: 'lamp/{id}', locates-client: true}
               - topic: 'van/{id}/#'

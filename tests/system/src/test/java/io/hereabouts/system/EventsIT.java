@@ -60,8 +60,7 @@ class EventsIT {
 
     private static final long HOUR = 3_600;
 
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
             {"entity": "%s", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
              "location": {"lon": "/lon", "lat": "/lat"}, "fields": {"at": "/at"}}""";
 

@@ -139,16 +139,14 @@ class FeedSourceIT {
             world.add(place(id, location.toString()));
             areas.put(id, location.lon() < 10.74 ? "area/west" : "area/east");
         });
-        start(
-                """
+        start("""
                 aggregates:
                   bikes:
                     for: {stages: [{categories: [area]}]}
                     members: {stages: [{references: ['{id}'], categories: [station]}]}
                     fields: {bikes: {sum: payload.bikes}}
                     every: 1
-                """,
-                world);
+                """, world);
         List<Mqtt5Publish> published = Collections.synchronizedList(new ArrayList<>());
         cluster.add(MqttTestClient.connected(stack.mqttPort(), "counter", published::add))
                 .subscribe("readings/#", AT_LEAST_ONCE);
@@ -197,16 +195,14 @@ class FeedSourceIT {
 
     @Test
     void shouldKeepUnchangedItemsFreshWithoutSendingThemAgainAndRemoveLostFields() throws Exception {
-        start(
-                """
+        start("""
                 collections: {town: {geofences: {stages: [{categories: [town]}]}, detect: cross}}
                 aggregates: {roads: {collection: town, topic: 'roads/#', max-age: 12, every: 0}}
                 alarms:
                   closed: {topic: 'roads/#', raise: payload.closed}
                   few: {topic: '$hereabouts/aggregates/#', raise: payload.reporting < payload.members}
                 silence: {quiet: {topic: 'roads/#', after: 12}}
-                """,
-                List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
+                """, List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
         MqttTestClient driver = cluster.add(MqttTestClient.connected(stack.mqttPort(), "driver"));
         driver.subscribe("roads/+", AT_LEAST_ONCE);
         Path mapping = Files.writeString(
@@ -242,12 +238,10 @@ class FeedSourceIT {
     @Tag("real-data")
     void shouldCountOnlyThoseOfMississaugasBusesThatStillHaveASpeed() throws Exception {
         Path feeds = PublishedData.require("feeds").resolve("feeds");
-        start(
-                """
+        start("""
                 collections: {town: {geofences: {stages: [{categories: [town]}]}}}
                 aggregates: {moving: {collection: town, filter: payload.speed > 0, max-age: 999999999, every: 0}}
-                """,
-                List.of(place("town/1", "POLYGON ((-81 43, -79 43, -79 44, -81 44, -81 43))")));
+                """, List.of(place("town/1", "POLYGON ((-81 43, -79 43, -79 44, -81 44, -81 43))")));
         server.serve(Files.readAllBytes(feeds.resolve("mississauga-vehicles-1.pb")));
         source().awaitReady();
 
@@ -265,13 +259,11 @@ class FeedSourceIT {
 
     @Test
     void shouldLeaveNoGhostWhenItIsKilledInTheMiddleOfAPoll() throws Exception {
-        start(
-                """
+        start("""
                 collections: {town: {geofences: {stages: [{categories: [town]}]}, topic: 'readings/#'}}
                 aggregates: {bikes: {collection: town, every: 1}}
                 alarms: {empty: {topic: 'readings/#', raise: payload.range < 10}}
-                """,
-                List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
+                """, List.of(place("town/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))")));
         MqttTestClient rider = cluster.add(MqttTestClient.connected(stack.mqttPort(), "rider"));
         rider.subscribe(
                 "readings/bike/a0",
@@ -501,8 +493,7 @@ class FeedSourceIT {
 
     @Test
     void shouldSayOnceThatTheMappingTurnsAreasIntoPoints() throws Exception {
-        String feed =
-                """
+        String feed = """
                 {"type": "FeatureCollection", "features": [{"type": "Feature", "id": 1, "properties": {"level": %d},
                   "geometry": {"type": "Polygon", "coordinates": [[[1, 1], [2, 1], [2, 2], [1, 1]]]}}]}""";
         server.serve(feed.formatted(1).getBytes(UTF_8));
@@ -733,9 +724,10 @@ class FeedSourceIT {
     }
 
     private Map<String, Integer> resultsOf(String field) {
-        return results.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, result -> result.getValue()
-                .path(field)
-                .asInt()));
+        return results.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        result -> result.getValue().path(field).asInt()));
     }
 
     private Set<String> retainedEntities() {

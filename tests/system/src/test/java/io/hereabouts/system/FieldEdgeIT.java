@@ -269,8 +269,9 @@ class FieldEdgeIT {
                 .containsOnly(IN_PARIS);
         awaitStatus(bus, status -> status.journal().backlog() == 0);
         assertThat(plain.payloads()).isEqualTo(numbered("", 50));
-        assertThat(inKafka(stack.name("bus/7"))).hasSize(50).allSatisfy(each -> assertThat(each.getEventTime())
-                .isBetween(before, after));
+        assertThat(inKafka(stack.name("bus/7")))
+                .hasSize(50)
+                .allSatisfy(each -> assertThat(each.getEventTime()).isBetween(before, after));
     }
 
     @Test
@@ -422,9 +423,9 @@ class FieldEdgeIT {
         List<String> chosen = IntStream.range(0, 6)
                 .mapToObj(i -> "%032x".formatted(seen.add(BigInteger.valueOf(i))))
                 .toList();
-        chosen.forEach(
-                id -> assertThat(upload(relay, forged(stack.name("sea/chat")).setPublicationId(id)))
-                        .isEqualTo(Ack.SUCCESS));
+        chosen.forEach(id -> assertThat(
+                        upload(relay, forged(stack.name("sea/chat")).setPublicationId(id)))
+                .isEqualTo(Ack.SUCCESS));
         await().until(() -> bridge.received().size() == 6);
 
         publish(coastGuard, stack.name("sea/warning"), numbered("storm", 5));
@@ -586,8 +587,9 @@ class FieldEdgeIT {
         assertThat(resumed.resumeSession(HOUR)).isTrue();
         awaitPayloads(resumed, expected);
         awaitStatus(after, status -> status.journal().backlog() == 0);
-        assertThat(after.status().journal().damage()).singleElement().satisfies(damage -> assertThat(damage.report())
-                .contains("299 of at least 300"));
+        assertThat(after.status().journal().damage())
+                .singleElement()
+                .satisfies(damage -> assertThat(damage.report()).contains("299 of at least 300"));
     }
 
     @Test
@@ -948,9 +950,10 @@ class FieldEdgeIT {
 
         for (MqttTestClient subscriber : subscribers) {
             awaitPayloads(subscriber, numbered("", 10));
-            assertThat(subscriber.received()).allSatisfy(each -> assertThat(
-                            each.getMessageExpiryInterval().orElseThrow())
-                    .isBetween(50L, 100L));
+            assertThat(subscriber.received())
+                    .allSatisfy(
+                            each -> assertThat(each.getMessageExpiryInterval().orElseThrow())
+                                    .isBetween(50L, 100L));
         }
         awaitPayloads(stack.subscriber(west, topic), "9");
         stack.client(west, "depot")
@@ -1051,8 +1054,7 @@ class FieldEdgeIT {
     void shouldSendAndGetOnlyWhatItsRoleMayOverTls() throws Exception {
         EdgeKeystore key = EdgeKeystore.make(Files.createDirectories(stack.directory.resolve("tls")));
         Path file = Files.writeString(
-                stack.directory.resolve("security.yaml"),
-                """
+                stack.directory.resolve("security.yaml"), """
                 users:
                   fleet: {password: '%1$s', roles: [fleet]}
                   device: {password: '%1$s', roles: [device]}
@@ -1063,8 +1065,7 @@ class FieldEdgeIT {
                     subscribe: [{topics: allowed/#}]
                   device:
                     subscribe: [{topics: '#'}]
-                """
-                        .formatted(Passwords.cheapHash("secret-password")));
+                """.formatted(Passwords.cheapHash("secret-password")));
         Map<String, String> settings = new HashMap<>(key.settings());
         settings.putAll(Map.of("mqtt.listeners", "tls", "mqtt.tls.port", "0", "security.file", file.toString()));
         Edge secured = stack.add(Edge.launch(

@@ -252,8 +252,9 @@ class FieldNetworkIT {
         List<String> backlog = numbered("3:", 10_000);
         FieldStack.publish(clientOf(3), topic, backlog);
         arrange((a, b) -> true, 0, 2);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> !office.received()
-                .isEmpty());
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> !office.received().isEmpty());
 
         start(2);
         arrange((a, b) -> true, 0, 1);

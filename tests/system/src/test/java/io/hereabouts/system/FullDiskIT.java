@@ -71,8 +71,9 @@ class FullDiskIT {
             assertThat(ack.code()).isEqualTo(QUOTA_EXCEEDED);
             assertThat(ack.reason()).contains("Kafka");
         });
-        await().atMost(SOON).untilAsserted(() -> assertThat(NotReady.reasons(health))
-                .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(NotReady.reasons(health))
+                        .anyMatch(reason -> reason.startsWith("edge: Kafka does not answer")));
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         assertThat(subscriber.publish(next, "next").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(next.isConnected()).as("refused by a PUBACK").isTrue();

@@ -131,10 +131,7 @@ class GeofenceIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         ENVELOPE (179, -179, 1, -1)                      | POINT (-179.5 0)   | POINT (0 0)
         POLYGON ((170 80, 180 80, 180 90, 170 80))       | POINT (-180 85)    | POINT (-179 85)
         CIRCLE (0 90, 2000)                              | geo:89.99,-120     | geo:89.9,0
@@ -180,8 +177,9 @@ class GeofenceIT {
         await().untilAsserted(() -> assertThat(fenced.payloads()).containsExactly("1", "2", "6"));
         await().untilAsserted(() ->
                 assertThat(plain.payloads()).containsExactlyInAnyOrder("1", "gateway", "2", "3", "4", "5", "6"));
-        assertThat(fenced.received()).allSatisfy(each -> assertThat(MqttPackets.propertyValues(each, "location"))
-                .isEmpty());
+        assertThat(fenced.received())
+                .allSatisfy(each ->
+                        assertThat(MqttPackets.propertyValues(each, "location")).isEmpty());
     }
 
     @Test
@@ -262,9 +260,10 @@ class GeofenceIT {
 
         Stream.of("5", "1", "9").forEach(payload -> local.publish(topic, QOS_1, payload));
         await().untilAsserted(() -> assertThat(subscriber.payloads()).containsExactly("1", "9"));
-        assertThat(subscriber.received()).last().satisfies(copy -> assertThat(
-                        MqttPackets.propertyValues(copy, "geofence-id"))
-                .containsExactlyInAnyOrder("high", "odd"));
+        assertThat(subscriber.received())
+                .last()
+                .satisfies(copy -> assertThat(MqttPackets.propertyValues(copy, "geofence-id"))
+                        .containsExactlyInAnyOrder("high", "odd"));
 
         subscriber
                 .blocking()
@@ -335,12 +334,8 @@ class GeofenceIT {
     @ValueSource(strings = {"", "\"moving\": true, \"references\": [{\"wkt\": \"" + PARIS + "\"}],"})
     void shouldFollowThePropertiesThatAStageFiltersBy(String members) throws Exception {
         put(entity, "taxi", "GEOMETRYCOLLECTION EMPTY");
-        MqttTestClient subscriber = subscriber(
-                "s",
-                "neighborhood",
-                """
-                {"stages": [{%s "categories": ["taxi"], "filter": "properties.tier == 'gold'"}]}"""
-                        .formatted(members));
+        MqttTestClient subscriber = subscriber("s", "neighborhood", """
+                {"stages": [{%s "categories": ["taxi"], "filter": "properties.tier == 'gold'"}]}""".formatted(members));
         publish("not yet", "location", PARIS);
         assertReceived(subscriber);
 
@@ -355,11 +350,9 @@ class GeofenceIT {
 
     /** Returns a descriptor with a moving stage that matches locations within 30 m of the tracks in Europe. */
     private static String nearTracks(String categories) {
-        return DescriptorParser.onOneLine(
-                """
+        return DescriptorParser.onOneLine("""
     {"stages": [{"references": [{"wkt": "POLYGON ((0 40, 9 40, 9 60, 0 60, 0 40))"}], "categories": ["track"]},
-                {"from": [0], "moving": true, %s "where": {"relation": "dwithin", "distance": 30}}]}"""
-                        .formatted(categories));
+                {"from": [0], "moving": true, %s "where": {"relation": "dwithin", "distance": 30}}]}""".formatted(categories));
     }
 
     @ParameterizedTest
@@ -670,9 +663,10 @@ class GeofenceIT {
                 .sorted(Comparator.comparingDouble(each -> Double.parseDouble(each.substring(0, each.length() - 2))))
                 .collect(Collectors.joining(","));
         var all = Mqtt5Subscribe.builder()
-                .addSubscriptions(IntStream.range(0, 60).mapToObj(i -> Mqtt5Subscription.builder()
-                        .topicFilter("many/" + i)
-                        .build()))
+                .addSubscriptions(IntStream.range(0, 60)
+                        .mapToObj(i -> Mqtt5Subscription.builder()
+                                .topicFilter("many/" + i)
+                                .build()))
                 .userProperties(MqttPackets.userProperties("geofence", "POLYGON ((" + ring + ",50 1,0 0))"))
                 .build();
 
@@ -716,9 +710,10 @@ class GeofenceIT {
                         .connectWith()
                         .userProperties(MqttPackets.userProperties("location", "geo:1"))
                         .send())
-                .isInstanceOfSatisfying(Mqtt5ConnAckException.class, e -> assertThat(
-                                e.getMqttMessage().getReasonCode().getCode())
-                        .isEqualTo(0x83));
+                .isInstanceOfSatisfying(
+                        Mqtt5ConnAckException.class,
+                        e -> assertThat(e.getMqttMessage().getReasonCode().getCode())
+                                .isEqualTo(0x83));
     }
 
     @Test
@@ -726,19 +721,19 @@ class GeofenceIT {
     @OwnStack("starts another edge")
     void shouldObeyPrefixGrantsPinnedLocationsAndMaximumAge() throws Exception {
         Path file = Files.writeString(
-                stack.directory.resolve("security.yaml"),
-                """
+                stack.directory.resolve("security.yaml"), """
             users:
               sign: {password: "%1$s", roles: [reader], location: "%2$s"}
               car: {password: "%1$s", roles: [fencer]}
             roles:
               reader: {subscribe: [{topics: ["#"]}]}
               fencer: {subscribe: [{topics: ["#"], geofences: true}], publish: [{topics: ["#"]}]}
-            """
-                        .formatted(Passwords.cheapHash("secret"), PARIS));
-        Edge north = stack.add(stack.startEdge("north", config -> config.set("mqtt.property-prefix", "h-")
-                .set("edge.location-max-age", "2s")
-                .set("security.file", file)));
+            """.formatted(Passwords.cheapHash("secret"), PARIS));
+        Edge north = stack.add(stack.startEdge(
+                "north",
+                config -> config.set("mqtt.property-prefix", "h-")
+                        .set("edge.location-max-age", "2s")
+                        .set("security.file", file)));
         MqttTestClient sign = stack.add(MqttTestClient.builder(north.port(), "sign")
                 .credentials("sign", "secret")
                 .build()

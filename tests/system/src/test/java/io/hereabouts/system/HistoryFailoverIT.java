@@ -51,8 +51,7 @@ class HistoryFailoverIT {
     private static final String RANGE = "from=2017-03-20T00:00:00Z&to=2017-03-23T00:00:00Z";
 
     /** The collection {@code quiet} publishes no enter and no exit, but must have the same visits. */
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               districts: {geofences: {stages: [{categories: [district]}]}, detect: 'enter,exit'}
               quiet: {geofences: {stages: [{categories: [district]}]}, detect: cross}
@@ -157,9 +156,10 @@ class HistoryFailoverIT {
     private void killWhileRecording(ChildProcess victim, HistoryInput rows) throws Exception {
         Http endpoint = new Http(victim.port("http"));
         CompletableFuture<Void> kill = Background.run(() -> {
-            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(
-                            endpoint.get("/metrics").body())
-                    .containsPattern("hereabouts_history_rows_total\\{table=\"messages\"} [1-9]"));
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .untilAsserted(() -> assertThat(endpoint.get("/metrics").body())
+                            .containsPattern("hereabouts_history_rows_total\\{table=\"messages\"} [1-9]"));
             victim.kill();
         });
         rows.replay(cluster, directory);
@@ -172,9 +172,10 @@ class HistoryFailoverIT {
         awaitLiveDeliveryAndEvent(input, "van/before");
         try (var expansion = stack.wiring().expansion(Set.of(), Duration.ofSeconds(1), line -> {})) {
             // An earlier step may time out too. The next attempt then resumes the expansion.
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> expansion.to(3))
-                    .isInstanceOf(TimeoutException.class)
-                    .hasMessageContainingAll("the recorder to finish", "delete that Kafka topic"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThatThrownBy(() -> expansion.to(3))
+                            .isInstanceOf(TimeoutException.class)
+                            .hasMessageContainingAll("the recorder to finish", "delete that Kafka topic"));
         }
         input.part(2, 4).replay(cluster, directory);
         await().atMost(outage.plus(TIMEOUT)).until(() -> System.nanoTime() - ends >= 0);
@@ -258,9 +259,10 @@ class HistoryFailoverIT {
         }
         Instant now = Instant.now();
         for (String path : List.of("history/track/none", "history/visits?entity=none")) {
-            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                            time(get(path).path("recording"), "until"))
-                    .isAfter(now));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(time(get(path).path("recording"), "until"))
+                            .isAfter(now));
         }
     }
 

@@ -118,9 +118,7 @@ class HistoryFullDiskIT {
             random.nextBytes(image);
             lines.add("2024-05-04T10:00:00Z," + n + "," + Base64.getEncoder().encodeToString(image));
         }
-        Path mapping = Files.writeString(
-                directory.resolve("mapping.json"),
-                """
+        Path mapping = Files.writeString(directory.resolve("mapping.json"), """
                 {"entity": "camera", "to": "images", "time": "/time", "time-zone": "UTC",
                  "fields": {"n": "/n", "image": "/image"}}
                 """);

@@ -39,8 +39,7 @@ import java.util.stream.Stream;
 record HistoryInput(List<PhysicalEntity> world, List<String[]> positions, List<String> readings) {
 
     /** The detectors east of 13.4° E. */
-    static final String EAST_BERLIN =
-            """
+    static final String EAST_BERLIN = """
             {"stages": [{"references": [{"wkt": "POLYGON ((13.4 52, 14 52, 14 53, 13.4 53, 13.4 52))"}],
                          "categories": ["detector"], "where": {"relation": "within"}}]}
             """;

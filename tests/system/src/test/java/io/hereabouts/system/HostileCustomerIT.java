@@ -43,8 +43,7 @@ class HostileCustomerIT {
     private static final String SITE = "POINT (13.4 52.5)";
     private static final int ROUNDS = 10;
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               near: {geofences: {moving: 'fleet/*'}, distance: 50, topic: 'workers/#', detect: 'enter,exit,cross'}
             silence:
@@ -53,8 +52,7 @@ class HostileCustomerIT {
               hot: {topic: 'trucks/#', raise: 'payload.celsius > 8'}
             """;
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               acme: {password: '%1$s', roles: [customer]}
               evil: {password: '%1$s', roles: [customer]}
@@ -71,8 +69,7 @@ class HostileCustomerIT {
               office:
                 client-ids: ['${username}']
                 subscribe: [{topics: '$hereabouts/events/#'}]
-            """
-                    .formatted(Passwords.cheapHash("secret"));
+            """.formatted(Passwords.cheapHash("secret"));
 
     private final int consolePort = Ports.free();
     private Cluster cluster;

@@ -49,8 +49,7 @@ import org.locationtech.jts.geom.GeometryFactory;
 /** Tests the HTTP API for the world model and live data, on a stack with a security file. */
 class HttpApiIT {
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               reader: {password: '%1$s', roles: [read]}
               greedy: {password: '%1$s', roles: [read]}

@@ -153,12 +153,10 @@ class KnownFormatsIT {
     @Test
     void shouldPreviewAListAndShowTheItemsThatAnEdgeLeavesOut() throws Exception {
         String topic = "gbfs/town/free_bike_status";
-        String feed =
-                """
+        String feed = """
                 {"last_updated": %d, "data": {"bikes": [{"bike_id": "b1", "lon": 8.6, "lat": 49.4, "is_reserved": false},
                  {"lon": 8.7, "lat": 49.5}, {"bike_id": "b3", "lon": 8.8, "lat": 49.6,
-                 "is_reserved": true, "is_disabled": false, "current_range_meters": 4100}]}}"""
-                        .formatted(Instant.now().getEpochSecond());
+                 "is_reserved": true, "is_disabled": false, "current_range_meters": 4100}]}}""".formatted(Instant.now().getEpochSecond());
         publish("feed", topic, feed.getBytes(UTF_8));
         try (Browser browser = new Browser()) {
             browser.follow(console + "#view=rules");
@@ -177,10 +175,11 @@ class KnownFormatsIT {
             browser.sees("dialog.sheet .reading", "readings/bike/b3", "{\"meters\":4100}");
             browser.press("dialog.sheet", "Save");
             browser.sees("#rules-list", "Publishes each item of /data/bikes");
-            await().atMost(TIMEOUT).until(() -> api.expect(200, "GET", "rules/status", "")
-                    .path("processes")
-                    .valueStream()
-                    .allMatch(process -> process.path("version").asInt() == 1));
+            await().atMost(TIMEOUT)
+                    .until(() -> api.expect(200, "GET", "rules/status", "")
+                            .path("processes")
+                            .valueStream()
+                            .allMatch(process -> process.path("version").asInt() == 1));
             publish("feed", topic, feed.getBytes(UTF_8));
 
             browser.sees(

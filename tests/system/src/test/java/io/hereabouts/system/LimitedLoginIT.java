@@ -45,8 +45,7 @@ class LimitedLoginIT {
     /** The foreign entity that requests name, and that an error may therefore repeat. */
     private static final String NAMED = "van/rival/named";
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               admin: {password: '%1$s', roles: [operator]}
               alice: {password: '%1$s', roles: [customer]}
@@ -62,8 +61,7 @@ class LimitedLoginIT {
                 readable: {entities: ['van/${username}/*']}
             """;
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             history:
               fleet: {topic: 'fleet/#', keep: 1d}
             collections:
@@ -83,8 +81,7 @@ class LimitedLoginIT {
      * The requests for each operation that alice may use: a path below {@code /api/}, and a body after a space. The
      * text {@code DAY} stands for a time range, and {@code PAST} for the time of the request as a past time.
      */
-    private final String allRequests =
-            """
+    private final String allRequests = """
             getSession session
             logIn session {'user':'alice','password':'secret'}
             logOut session
@@ -178,16 +175,15 @@ class LimitedLoginIT {
             getFeatures ../ogc/collections/state/items?limit=1
             getFeatures ../ogc/collections/state/items?bbox=13,52,14,53
             getFeature ../ogc/collections/state/items/van%2Frival%2Fnamed
-            """
-                    .replace("IN_DEPOT", IN_DEPOT)
-                    .replace("AT_NAMED", AT_NAMED)
-                    .replace("EXPLAIN_OTHER", EXPLAIN.formatted("gateway"))
-                    .replace(
-                            "DAY",
-                            "from=%s&to=%s"
-                                    .formatted(
-                                            Instant.now().minusSeconds(3_600),
-                                            Instant.now().plusSeconds(3_600)));
+            """.replace("IN_DEPOT", IN_DEPOT)
+            .replace("AT_NAMED", AT_NAMED)
+            .replace("EXPLAIN_OTHER", EXPLAIN.formatted("gateway"))
+            .replace(
+                    "DAY",
+                    "from=%s&to=%s"
+                            .formatted(
+                                    Instant.now().minusSeconds(3_600),
+                                    Instant.now().plusSeconds(3_600)));
 
     @TempDir
     Path directory;

@@ -138,9 +138,10 @@ final class LoadRun implements AutoCloseable {
      */
     void awaitDeliveries() {
         int from = load.numbers.get();
-        await().atMost(SETTLE).untilAsserted(() -> assertThat(Math.min(load.numbers.get(), pending.oldest()))
-                .as("the first publication that has not been delivered")
-                .isGreaterThan(Math.max(from, lastInDoubt.get()) + perSecond));
+        await().atMost(SETTLE)
+                .untilAsserted(() -> assertThat(Math.min(load.numbers.get(), pending.oldest()))
+                        .as("the first publication that has not been delivered")
+                        .isGreaterThan(Math.max(from, lastInDoubt.get()) + perSecond));
     }
 
     /** Waits until no delivery has been late for a while. */
@@ -169,11 +170,12 @@ final class LoadRun implements AutoCloseable {
     Outcome finish(int atLeast) throws Exception {
         double rate = loop().finish(atLeast, Duration.ofMinutes(10));
         CompletableFuture.allOf(acks.toArray(CompletableFuture<?>[]::new)).get(10, TimeUnit.MINUTES);
-        await().atMost(SETTLE).untilAsserted(() -> assertThat(pending.violations())
-                .as(
-                        "from publication %d of %d on; the edges dropped %s",
-                        pending.oldest(), load.numbers.get(), drops.call())
-                .isEmpty());
+        await().atMost(SETTLE)
+                .untilAsserted(() -> assertThat(pending.violations())
+                        .as(
+                                "from publication %d of %d on; the edges dropped %s",
+                                pending.oldest(), load.numbers.get(), drops.call())
+                        .isEmpty());
         Map<String, Long> dropped = new HashMap<>(drops.call());
         dropsBefore.forEach((reason, count) -> dropped.merge(reason, -count, Long::sum));
         dropped.forEach((reason, count) -> accounting.droppedByCount(reason, 1, count));

@@ -70,14 +70,11 @@ class LostTransactionsIT {
     @Tag("chaos")
     void shouldProduceEventsStateAndHistoryAfterAPowerCutUnderLoad() throws Exception {
         WebhookReceiver receiver = started.add(new WebhookReceiver(0));
-        Path rules = Files.writeString(
-                directory.resolve("rules.yaml"),
-                """
+        Path rules = Files.writeString(directory.resolve("rules.yaml"), """
                 alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}
                 history: {all: {topic: cargo}}
                 webhooks: {all: {events: '#', url: '%s', body: '{{entity}}'}}
-                """
-                        .formatted(receiver.url("/")));
+                """.formatted(receiver.url("/")));
         Jvm jvm = Launcher.up(directory)
                 .settings(Map.of("topics.partitions", 1, "rules.file", rules, "kafka.port", port));
 

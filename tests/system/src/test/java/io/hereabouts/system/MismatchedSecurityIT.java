@@ -59,13 +59,11 @@ class MismatchedSecurityIT {
     /** Starts an edge and a console, and returns the URL of the console. */
     private URI start(Component.Kind secured) throws Exception {
         TestKafka kafka = started.add(TestKafka.shared());
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
+        Path security =
+                Files.writeString(directory.resolve("security.yaml"), """
                 users: {admin: {password: '%s', roles: [admin]}}
                 roles: {admin: {permissions: [read-world, read-state, administer]}}
-                """
-                        .formatted(Passwords.cheapHash("secret")));
+                """.formatted(Passwords.cheapHash("secret")));
         Map<String, String> settings = Map.of(
                 "kafka.bootstrap-servers", kafka.bootstrapServers(),
                 "topics.prefix", kafka.prefix(),

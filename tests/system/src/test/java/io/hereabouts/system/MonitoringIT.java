@@ -45,15 +45,13 @@ class MonitoringIT {
     /** Matches a metric name with its label matchers. */
     private static final Pattern SELECTOR = Pattern.compile("\\b(up|(hereabouts|jvm|process)_\\w+)\\b(\\{[^}]*})?");
 
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             global: {scrape_interval: 1s, evaluation_interval: 1s}
             rule_files: ['%s']
             scrape_configs: [{job_name: hereabouts, static_configs: [{targets: ['127.0.0.1:%d']}]}]
             """;
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: t, detect: enter}}
             webhooks: {dispatch: {events: 'zones/enter/zone/none', url: 'http://127.0.0.1:9/'}}
             """;

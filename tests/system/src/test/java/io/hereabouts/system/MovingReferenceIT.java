@@ -103,8 +103,7 @@ class MovingReferenceIT {
                   state: {permissions: [read-state]}
                   world: {permissions: [read-world]}
                   admin: {permissions: [write-world, administer], publish: [{topics: '#', about: anything}]}
-                """
-                .replace("ROLES", rolesOfLeaver)
+                """.replace("ROLES", rolesOfLeaver)
                 .replace("GRANTED", gatesNear("bus/3").replace('\n', ' '));
     }
 
@@ -393,8 +392,7 @@ class MovingReferenceIT {
     private static String gatesNear(String reference) {
         return """
                 {"stages": [{"references": ["%s"], "categories": ["gate"],
-                             "where": {"relation": "dwithin", "distance": 200}}]}"""
-                .formatted(reference);
+                             "where": {"relation": "dwithin", "distance": 200}}]}""".formatted(reference);
     }
 
     private static String point(double lon) {

@@ -105,12 +105,10 @@ class MqttSourceIT {
         Instant start = Instant.now().minusSeconds(3_000);
         List<JsonNode> feed = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
-            feed.add(JSON.readTree(
-                    """
+            feed.add(JSON.readTree("""
                     {"topic": "/hfp/v1/journey/ongoing/bus/0012/%05d/1",
                      "payload": {"VP": {"tst": "%s", "lat": %s, "long": 24.9}}}
-                    """
-                            .formatted(i % 100, start.plusSeconds(i), i % 100 == 7 ? null : 60.2)));
+                    """.formatted(i % 100, start.plusSeconds(i), i % 100 == 7 ? null : 60.2)));
         }
         copyThroughKills(feed);
     }
@@ -176,11 +174,12 @@ class MqttSourceIT {
                 .distinct()
                 .toList();
         assertThat(located).hasSizeGreaterThan(90);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(
-                        api.allPages("state?prefix=vehicle", "features"))
-                .filteredOn(feature -> feature.hasNonNull("geometry"))
-                .extracting(feature -> feature.path("id").asText())
-                .containsExactlyInAnyOrderElementsOf(located));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(api.allPages("state?prefix=vehicle", "features"))
+                        .filteredOn(feature -> feature.hasNonNull("geometry"))
+                        .extracting(feature -> feature.path("id").asText())
+                        .containsExactlyInAnyOrderElementsOf(located));
     }
 
     /** Groups messages that begin with their topic name. Keeps their order, and removes duplicates. */
@@ -472,15 +471,15 @@ class MqttSourceIT {
                 .awaitReady();
         device.publish(topic("a/c"), AT_LEAST_ONCE, "last");
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscriber.payloads())
-                .containsExactlyInAnyOrder("retained", "a/b", "a/b", "a/c", "c/b", "a/b", "a/b", "a/c", "c/b", "last"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(subscriber.payloads())
+                        .containsExactlyInAnyOrder(
+                                "retained", "a/b", "a/b", "a/c", "c/b", "a/b", "a/b", "a/c", "c/b", "last"));
     }
 
     @Test
     void shouldNotCountAWillAsASignOfLife() throws Exception {
-        Path rules = Files.writeString(
-                directory.resolve("rules.yaml"),
-                """
+        Path rules = Files.writeString(directory.resolve("rules.yaml"), """
                 publish: [{topic: 'tele/{device}/#', entity: 'plug/{device}'}]
                 silence: {plugs: {topic: 'tele/#', after: 1}}
                 alarms: {offline: {topic: 'tele/+/LWT', test: state, raise: "text == 'Offline'"}}

@@ -235,10 +235,11 @@ class NamedSubscriptionIT {
         await().untilAsserted(() -> assertThat(List.of(one, other))
                 .flatMap(MqttTestClient::payloads)
                 .containsExactlyInAnyOrderElementsOf(buses));
-        assertThat(List.of(one, other)).allSatisfy(member -> assertThat(member.received())
-                .allSatisfy(MqttPackets::assertDocumented)
-                .map(each -> each.getTopic().toString())
-                .containsOnly(IN + "paris/" + topic));
+        assertThat(List.of(one, other))
+                .allSatisfy(member -> assertThat(member.received())
+                        .allSatisfy(MqttPackets::assertDocumented)
+                        .map(each -> each.getTopic().toString())
+                        .containsOnly(IN + "paris/" + topic));
     }
 
     @ParameterizedTest
@@ -250,9 +251,10 @@ class NamedSubscriptionIT {
         client.subscribe(IN + "fast/#", QOS_1);
 
         client.publish(topic, MqttPackets.qos(qos), SPEED_60);
-        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(client.received())
-                .filteredOn(each -> each.getTopic().toString().endsWith(topic))
-                .hasSizeGreaterThanOrEqualTo(2));
+        await().atMost(FieldStack.TIMEOUT)
+                .untilAsserted(() -> assertThat(client.received())
+                        .filteredOn(each -> each.getTopic().toString().endsWith(topic))
+                        .hasSizeGreaterThanOrEqualTo(2));
         // This message follows any duplicate of the first, because both have the same publisher.
         client.publish(last, QOS_1, SPEED_60);
 
@@ -433,14 +435,12 @@ class NamedSubscriptionIT {
     void shouldAuthorizeTheNeighborhoodThatAPlaceholderGives() throws Exception {
         String user = numberOf(TwoEdges.CITY.centralZone());
         String other = numberOf(TwoEdges.neighbor());
-        String yaml =
-                """
+        String yaml = """
                 users: {'%s': {password: '%s', roles: [own]}}
                 anonymous: {roles: [own]}
                 neighborhoods: {beside: %s}
                 roles: {own: {subscribe: [{topics: [own], within: {neighborhoods: [beside]}}]}}
-                """
-                        .formatted(user, Passwords.cheapHash("secret"), beside("${username}"));
+                """.formatted(user, Passwords.cheapHash("secret"), beside("${username}"));
         names.put("user", besideZone("{username}"));
         define("client", besideZone("{clientid}"));
         Edge edge = stack.launchEdge(
@@ -612,17 +612,19 @@ class NamedSubscriptionIT {
     }
 
     private static void awaitServed(Edge edge, String client, Predicate<Constraint> test) {
-        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(edge.subscriptions(client))
-                .map(served -> served.subscription().constraint())
-                .filteredOn(Constraint::isByTopic)
-                .isNotEmpty()
-                .allMatch(test));
+        await().atMost(FieldStack.TIMEOUT)
+                .untilAsserted(() -> assertThat(edge.subscriptions(client))
+                        .map(served -> served.subscription().constraint())
+                        .filteredOn(Constraint::isByTopic)
+                        .isNotEmpty()
+                        .allMatch(test));
     }
 
     private static void awaitReceived(MqttTestClient client, String... messages) {
-        await().atMost(FieldStack.TIMEOUT).untilAsserted(() -> assertThat(client.received())
-                .map(each -> each.getTopic() + "=" + MqttPackets.payload(each))
-                .containsExactlyInAnyOrder(messages));
+        await().atMost(FieldStack.TIMEOUT)
+                .untilAsserted(() -> assertThat(client.received())
+                        .map(each -> each.getTopic() + "=" + MqttPackets.payload(each))
+                        .containsExactlyInAnyOrder(messages));
         client.received().clear();
     }
 
@@ -659,8 +661,7 @@ class NamedSubscriptionIT {
         }
 
         Path writeSecurityFile(String permission) throws IOException {
-            String yaml =
-                    """
+            String yaml = """
                     anonymous: {roles: [reader]}
                     roles:
                       reader:

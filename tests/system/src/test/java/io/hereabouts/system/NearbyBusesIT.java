@@ -148,9 +148,10 @@ class NearbyBusesIT {
         gateway.publish("buses/a", AT_LEAST_ONCE, "", "entity", "bus/a", "location", "geo:1,1", "event-time", old);
         awaitUpdates(updates + 1);
         gateway.publish("buses/b", AT_LEAST_ONCE, "", "entity", "bus/b", "location", "geo:1,1");
-        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(
-                        events.byEntity(event -> event.path("reason").asText("enter")))
-                .containsEntry("bus/b", List.of("enter", "stale")));
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(
+                                events.byEntity(event -> event.path("reason").asText("enter")))
+                        .containsEntry("bus/b", List.of("enter", "stale")));
     }
 
     /**
@@ -271,9 +272,11 @@ class NearbyBusesIT {
             }
         }
         for (List<String> ofOneKind : List.of(exits, enters)) {
-            ofOneKind.stream().sorted().forEach(event -> expectedEvents
-                    .computeIfAbsent(fix.bus, bus -> new ArrayList<>())
-                    .add(event));
+            ofOneKind.stream()
+                    .sorted()
+                    .forEach(event -> expectedEvents
+                            .computeIfAbsent(fix.bus, bus -> new ArrayList<>())
+                            .add(event));
         }
     }
 

@@ -12,8 +12,7 @@ import java.time.Duration;
 /** A real nginx with one server on 127.0.0.1. It runs as a single process, and keeps its files in a directory. */
 final class Nginx implements AutoCloseable {
 
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             daemon off;
             master_process off;
             pid nginx.pid;

@@ -262,16 +262,13 @@ class OneBrokerIT {
     @OwnStack("the bridge leaves a session and a retained will behind")
     void shouldServeAMosquittoBridgeWithDefaultSettingsWithoutALoop(@TempDir Path directory) throws Exception {
         int port = Ports.free();
-        Path config = Files.writeString(
-                directory.resolve("mosquitto.conf"),
-                """
+        Path config = Files.writeString(directory.resolve("mosquitto.conf"), """
                 listener %d 127.0.0.1
                 allow_anonymous true
                 connection hereabouts
                 address 127.0.0.1:%d
                 topic site/# both 1
-                """
-                        .formatted(port, edges.east.port()));
+                """.formatted(port, edges.east.port()));
         MqttTestClient here = edges.client(edges.west.port(), "here");
         here.subscribe("site/#", AT_LEAST_ONCE);
         here.blocking()

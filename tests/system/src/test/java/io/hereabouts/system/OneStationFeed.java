@@ -14,8 +14,7 @@ public final class OneStationFeed implements AutoCloseable {
 
     public static final String KEY = "open-sesame";
 
-    private static final String ANSWER =
-            """
+    private static final String ANSWER = """
             {"last_updated": %d, "data": {"stations": [
               {"station_id": "7", "num_bikes_available": 4, "num_docks_available": 11, "is_renting": true}]}}
             """;

@@ -96,21 +96,23 @@ class OperationsIT {
 
                 MqttTestClient client = MqttTestClient.connected(stack.mqttPort(), "away");
                 kafka.close();
-                await().atMost(SOON).untilAsserted(() -> assertThat(
-                                http.get("/health/ready").body())
-                        .contains("{\"component\":\"router\",\"state\":\"not_ready\"")
-                        .contains("{\"component\":\"resolver\",\"state\":\"not_ready\"")
-                        .contains("{\"component\":\"edge\",\"state\":\"not_ready\"")
-                        .contains("Kafka at " + stack.kafkaServers() + " does not answer"));
+                await().atMost(SOON)
+                        .untilAsserted(
+                                () -> assertThat(http.get("/health/ready").body())
+                                        .contains("{\"component\":\"router\",\"state\":\"not_ready\"")
+                                        .contains("{\"component\":\"resolver\",\"state\":\"not_ready\"")
+                                        .contains("{\"component\":\"edge\",\"state\":\"not_ready\"")
+                                        .contains("Kafka at " + stack.kafkaServers() + " does not answer"));
                 try (client) {
                     assertThat(client.publishAsync("t", 1, "x", CITY.centralZone())
                                     .join()
                                     .refused())
                             .isTrue();
                 }
-                await().atMost(SOON).untilAsserted(() -> assertThat(
-                                http.get("/health/ready").body())
-                        .contains("Kafka does not answer: publications are refused"));
+                await().atMost(SOON)
+                        .untilAsserted(
+                                () -> assertThat(http.get("/health/ready").body())
+                                        .contains("Kafka does not answer: publications are refused"));
                 assertThat(http.status("/health/ready")).isEqualTo(503);
                 assertThat(http.status("/health/live")).isEqualTo(200);
 
@@ -156,9 +158,10 @@ class OperationsIT {
             assertThat(http.status("/health/live")).isEqualTo(200);
 
             try (EmbeddedKafka started = EmbeddedKafka.launch(directory.resolve("kafka"), kafkaPort)) {
-                await().atMost(SOON).untilAsserted(() -> assertThat(
-                                http.get("/health/ready").body())
-                        .contains("hereabouts.publications", "run 'hereabouts topics init'"));
+                await().atMost(SOON)
+                        .untilAsserted(
+                                () -> assertThat(http.get("/health/ready").body())
+                                        .contains("hereabouts.publications", "run 'hereabouts topics init'"));
                 StackSettings settings = settings(Map.of("kafka.bootstrap-servers", started.bootstrapServers()));
                 try (TopicAdmin admin = new TopicAdmin(kafka, Settings.topics(settings))) {
                     admin.create(Settings.topics(settings).fixed());

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-data")
 class OwnCityIT {
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               sites: {geofences: {stages: [{categories: [site]}]}, distance: 20, topic: 'buses/#', detect: 'enter,exit'}
             """;

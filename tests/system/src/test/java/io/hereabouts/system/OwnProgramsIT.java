@@ -55,8 +55,7 @@ class OwnProgramsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Path EXAMPLES = Path.of("../../docs/examples");
     private static final String NAME = "B-HA 108";
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               gateway: {password: '%1$s', roles: [gateway]}
               viewer: {password: '%1$s', roles: [reader, world]}
@@ -68,8 +67,7 @@ class OwnProgramsIT {
                 subscribe: [{topics: ['fleet/#', '$hereabouts/events/#']}]
                 permissions: [read-state, read-history]
             """;
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               customers: {geofences: {stages: [{categories: [site]}]}, distance: 50}
             alarms:
@@ -136,9 +134,10 @@ class OwnProgramsIT {
 
             for (String lon : List.of("13.43", "13.44")) {
                 report("van/7", lon + " 52.49", "{}");
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(browser.evaluate(vans))
-                        .containsOnlyOnce("B-HA 107")
-                        .contains("B-HA 107 " + lon + ",52.49"));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(browser.evaluate(vans))
+                                .containsOnlyOnce("B-HA 107")
+                                .contains("B-HA 107 " + lon + ",52.49"));
             }
             assertThat(browser.errors()).allMatch(error -> error.matches("(?s).*(openstreetmap|favicon).*"));
         }
@@ -147,9 +146,10 @@ class OwnProgramsIT {
     @Test
     void shouldSayOnTheMapThatItsLoginWasRefused() throws Exception {
         try (Browser browser = openMap("viewer:wrong")) {
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(browser.evaluate("document.body.innerText"))
-                    .startsWith("Hereabouts has refused this page:")
-                    .contains("password"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(browser.evaluate("document.body.innerText"))
+                            .startsWith("Hereabouts has refused this page:")
+                            .contains("password"));
         }
     }
 
@@ -166,9 +166,10 @@ class OwnProgramsIT {
 
     @Test
     void shouldRunTheAlertService() {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.directory.resolve("service.log"))
-                .content()
-                .contains("customers: enter " + NAME + " at Hermannplatz bakery\n"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.directory.resolve("service.log"))
+                        .content()
+                        .contains("customers: enter " + NAME + " at Hermannplatz bakery\n"));
     }
 
     @Test

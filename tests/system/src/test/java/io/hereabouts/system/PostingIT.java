@@ -78,11 +78,9 @@ class PostingIT {
 
     @Test
     void shouldLocateAPhoneWithOwnTracks() throws Exception {
-        String location =
-                """
+        String location = """
                 {"_type":"location","_id":"3f1c9a20","acc":12,"alt":41,"batt":80,"bs":1,"conn":"w","created_at":%1$d,\
-                "lat":52.5,"lon":13.4,"m":1,"tid":"ph","topic":"owntracks/anna/phone","tst":%1$d,"vac":3,"vel":4}"""
-                        .formatted(Instant.now().getEpochSecond());
+                "lat":52.5,"lon":13.4,"m":1,"tid":"ph","topic":"owntracks/anna/phone","tst":%1$d,"vac":3,"vel":4}""".formatted(Instant.now().getEpochSecond());
         ApiClient app = new ApiClient(console, "Authorization", basic("anna"))
                 .with("Content-Type", "application/json; charset=utf-8");
 
@@ -96,10 +94,7 @@ class PostingIT {
 
     @Test
     void shouldRefuseAMessageIfNothingThatItsRuleDerivesIsGranted() {
-        CompletableFuture<HttpResponse<String>> answer = post(
-                "u5",
-                "teltonika/5/data",
-                """
+        CompletableFuture<HttpResponse<String>> answer = post("u5", "teltonika/5/data", """
                 {"state": {"reported": {"ts": 1709288100000, "latlng": "52.5,13.4", "sat": 9}}}""");
 
         assertStatus(403, answer);
@@ -111,13 +106,11 @@ class PostingIT {
         String url = "osmand/u1?auth=u1:" + SECRET;
         long now = Instant.now().getEpochSecond();
         String fields = "id=48241179&timestamp=%d&lat=52.5&lon=%s&speed=4.5&bearing=90.0&altitude=41.0&accuracy=12.0";
-        String json =
-                """
+        String json = """
                 {"location":{"timestamp":"%1$s","coords":{"latitude":52.5,"longitude":13.42,"accuracy":12,"speed":2,\
                 "heading":-1,"altitude":41},"is_moving":false,"odometer":0,"event":"motionchange","battery":\
                 {"level":0.5,"is_charging":false},"activity":{"type":"still"},"extras":{"alarm":"sos"},\
-                "_":"&id=48241179&lat=52.5&lon=13.42&timestamp=%1$s&"},"device_id":"48241179"}"""
-                        .formatted(Instant.ofEpochSecond(now - 1));
+                "_":"&id=48241179&lat=52.5&lon=13.42&timestamp=%1$s&"},"device_id":"48241179"}""".formatted(Instant.ofEpochSecond(now - 1));
 
         assertStatus(200, send(request(url + "&" + fields.formatted(now - 2, "13.41") + "&batt=80.0", new byte[0])));
         awaitState("phone/u1", "[13.41,52.5]", "\"knots\":4.5", "\"battery\":80");
@@ -132,8 +125,7 @@ class PostingIT {
 
     @Test
     void shouldLocateTheDevicesOfAWebhookOfTheThingsStack() {
-        String uplink =
-                """
+        String uplink = """
                 {"end_device_ids":{"device_id":"cow-%1$d","application_ids":{"application_id":"farm"},\
                 "dev_eui":"70B3D5000000A00%1$d"},"correlation_ids":["gs:uplink:01"],"received_at":"%2$s",\
                 "uplink_message":{"f_port":2,"f_cnt":17,"frm_payload":"AQI=","decoded_payload":{"battery":41,\
@@ -311,9 +303,7 @@ class PostingIT {
     }
 
     private Path secure(String passwordOfLeaver) throws IOException {
-        Path next = Files.writeString(
-                directory.resolve("next.yaml"),
-                """
+        Path next = Files.writeString(directory.resolve("next.yaml"), """
                 users:
                   admin: {password: '%1$s', roles: [admin]}
                   anna: {password: '%1$s', roles: [device]}
@@ -332,10 +322,8 @@ class PostingIT {
                       - {topics: 'teltonika/#'}
                       - {topics: 'readings/phone/${username}/#', about: {entities: ['phone/${username}']}}
                   slow: {messages-per-second: 0.06}
-                """
-                        .formatted(
-                                HASH,
-                                passwordOfLeaver.equals(SECRET) ? HASH : PasswordHash.ofSecret(passwordOfLeaver)));
+                """.formatted(
+                        HASH, passwordOfLeaver.equals(SECRET) ? HASH : PasswordHash.ofSecret(passwordOfLeaver)));
         return Files.move(next, directory.resolve("security.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 

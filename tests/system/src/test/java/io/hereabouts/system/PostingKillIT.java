@@ -38,13 +38,11 @@ class PostingKillIT {
 
     @Test
     void shouldKeepEveryMessageThatGot200AndRevealNoPassword(@TempDir Path directory) throws Exception {
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
+        Path security =
+                Files.writeString(directory.resolve("security.yaml"), """
                 users: {anna: {password: '%s', roles: [device]}}
                 roles: {device: {publish: [{topics: n}]}}
-                """
-                        .formatted(Passwords.cheapHash(PASSWORD)));
+                """.formatted(Passwords.cheapHash(PASSWORD)));
         int mqtt = Ports.free();
         try (Cluster cluster = new Cluster(directory, 1)) {
             ChildProcess edge = cluster.startEdgeProcess("victim", "mqtt.port=" + mqtt, "security.file=" + security);

@@ -326,8 +326,9 @@ class RealClientsIT {
                         String.join(",", copy.neighborhoodIds())));
             }
         }
-        subscriptions.keySet().forEach(s -> assertThat(expected)
-                .anyMatch(got -> got.client().equals(s.client())));
+        subscriptions
+                .keySet()
+                .forEach(s -> assertThat(expected).anyMatch(got -> got.client().equals(s.client())));
         return expected;
     }
 

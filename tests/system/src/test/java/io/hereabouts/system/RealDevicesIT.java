@@ -111,8 +111,7 @@ class RealDevicesIT {
     }
 
     private static List<String> askPostgis(List<String> lines, String condition) throws SQLException {
-        String query =
-                """
+        String query = """
                 SELECT format('vehicle/%s/%s %s %s %s', split_part(topic, '/', 7), split_part(topic, '/', 8),
                               payload #>> '{VP,tst}', topic, payload)
                 FROM json_to_recordset(?::json) AS message (topic text, payload json),

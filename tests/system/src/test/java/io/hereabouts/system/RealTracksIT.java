@@ -175,8 +175,7 @@ class RealTracksIT {
     /** Returns the events that PostGIS computes for each bus, in order, as "time event district". */
     private static Map<String, List<String>> eventsByPostgis(List<String[]> positions, List<PhysicalEntity> districts)
             throws SQLException {
-        String query =
-                """
+        String query = """
                 WITH fix (bus, time, lon, lat) AS (VALUES %s), district (id, area) AS (VALUES %s),
                 tested AS MATERIALIZED (
                     SELECT id, f.* FROM district, LATERAL (
@@ -185,16 +184,14 @@ class RealTracksIT {
                                       CASE WHEN inside THEN 'enter' ELSE 'exit' END, id)
                 FROM (SELECT *, lag(inside, 1, false) OVER (PARTITION BY bus, id ORDER BY time) AS was FROM tested) t
                 WHERE inside <> was ORDER BY time, inside
-                """
-                        .formatted(
-                                positions.stream()
-                                        .map(row -> "('bus/%s', '%s'::timestamptz, %s, %s)"
-                                                .formatted(row[0], row[1], row[6], row[5]))
-                                        .collect(Collectors.joining(",")),
-                                districts.stream()
-                                        .map(each -> "('%s', '%s'::geometry)"
-                                                .formatted(each.id(), GeometryCodec.writeWkt(each.geometry())))
-                                        .collect(Collectors.joining(",")));
+                """.formatted(
+                positions.stream()
+                        .map(row -> "('bus/%s', '%s'::timestamptz, %s, %s)".formatted(row[0], row[1], row[6], row[5]))
+                        .collect(Collectors.joining(",")),
+                districts.stream()
+                        .map(each ->
+                                "('%s', '%s'::geometry)".formatted(each.id(), GeometryCodec.writeWkt(each.geometry())))
+                        .collect(Collectors.joining(",")));
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         Map<String, List<String>> events = new HashMap<>();
         try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());

@@ -59,8 +59,7 @@ class ReplayMqttIT {
 
     private static final SeededCity CITY = SeededCity.generate(SeededCity.DEFAULT_SEED, SeededCity.DEFAULT_SIZE);
     private static final int DETECTORS = 20;
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
             {"entity": "{/id}", "to": "{/topic}", "time": "/at", "time-format": "epoch-millis",
              "fields": {"id": "/id", "at": "/at"}}""";
 
@@ -142,8 +141,9 @@ class ReplayMqttIT {
             replay(rows("dated", 1), kafka);
 
             await().until(() -> client.received().size() == 2);
-            assertThat(client.received()).allSatisfy(each -> assertThat(MqttPackets.propertyValues(each, "event-time"))
-                    .containsExactly("1970-01-01T00:00:00Z"));
+            assertThat(client.received())
+                    .allSatisfy(each -> assertThat(MqttPackets.propertyValues(each, "event-time"))
+                            .containsExactly("1970-01-01T00:00:00Z"));
         }
     }
 

@@ -30,8 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RetainedClearingIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               admin: {password: '%1$s', roles: [operator]}
               van: {password: '%1$s', roles: [van]}

@@ -37,7 +37,11 @@ final class RetainedClient implements AutoCloseable {
     }
 
     /** The options of a subscription, and its neighborhood descriptor, which is null for a plain subscription. */
-    record Options(int qos, int retainHandling, boolean retainAsPublished, @Nullable String descriptor) {
+    record Options(
+            int qos,
+            int retainHandling,
+            boolean retainAsPublished,
+            @Nullable String descriptor) {
         static Options of(int qos, @Nullable String descriptor) {
             return new Options(qos, 0, false, descriptor);
         }

@@ -88,8 +88,9 @@ class RetainedIT {
                     .send(publication(topic + "/a", 1, "not retained", "sensor/1")
                             .build())
                     .join();
-            await().atMost(LONG).untilAsserted(() -> assertThat(edges.retained(topic + "/b", "sensor/1"))
-                    .containsExactly(true));
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(edges.retained(topic + "/b", "sensor/1")).containsExactly(true));
 
             near.subscribe(topic + "/+", Options.of(2, IN_ZONE));
             far.subscribe(topic + "/+", Options.of(1, IN_ZONE));
@@ -112,8 +113,9 @@ class RetainedIT {
                                 .filter(p -> !p.startsWith("publication-id")))
                         .containsExactly("k=1", "k=2", "entity=sensor/0", "neighborhood-id=here");
             }
-            await().atMost(LONG).untilAsserted(() -> assertThat(plain.got())
-                    .containsExactlyInAnyOrder("second R", "qos 0 R", "outside R"));
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(plain.got()).containsExactlyInAnyOrder("second R", "qos 0 R", "outside R"));
             assertThat(mosquitto(topic + "/+", 2)).containsExactlyInAnyOrder("1 second", "1 qos 0");
         }
     }
@@ -203,8 +205,9 @@ class RetainedIT {
             await().atMost(LONG).until(() -> {
                 subscriber.received().clear();
                 subscriber.subscribe(topic, Options.of(1, IN_ZONE));
-                await().atMost(LONG).until(() -> subscriber.received().stream()
-                        .anyMatch(p -> payload(p).equals("long")));
+                await().atMost(LONG)
+                        .until(() -> subscriber.received().stream()
+                                .anyMatch(p -> payload(p).equals("long")));
                 return subscriber.received().stream()
                                 .allMatch(p -> p.getMessageExpiryInterval().orElseThrow() <= 597)
                         && subscriber.got().equals(List.of("long R"));
@@ -283,8 +286,9 @@ class RetainedIT {
                 ReceivedNumbers numbers = new ReceivedNumbers(subscriber, i);
                 numbers.awaitLast(last[i]);
                 int atMost = Math.min(firstAtMost.get(s)[i], last[i]);
-                numbers.live().stream().findFirst().ifPresent(first -> assertThat(first)
-                        .isLessThanOrEqualTo(atMost));
+                numbers.live().stream()
+                        .findFirst()
+                        .ifPresent(first -> assertThat(first).isLessThanOrEqualTo(atMost));
                 numbers.assertOrder();
             }
             retained += (int) subscriber.received().stream()
@@ -371,8 +375,9 @@ class RetainedIT {
             here.subscribe(topic + "/+", Options.of(1, IN_ZONE));
             there.subscribe(topic + "/+", Options.of(1, IN_ZONE));
             for (RetainedClient client : List.of(here, there)) {
-                await().atMost(LONG).untilAsserted(() -> assertThat(client.got())
-                        .containsExactlyInAnyOrderElementsOf(lasts.values()));
+                await().atMost(LONG)
+                        .untilAsserted(
+                                () -> assertThat(client.got()).containsExactlyInAnyOrderElementsOf(lasts.values()));
             }
         }
     }

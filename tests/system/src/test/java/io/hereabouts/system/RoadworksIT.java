@@ -66,8 +66,7 @@ class RoadworksIT {
     private static final int CLIENTS = 12;
 
     /** The keys of all three mappings, for the first level of the topic names and the geofence. */
-    private static final String KEYS =
-            """
+    private static final String KEYS = """
             each: /features,
             to: '%s/{item.properties.id}',
             entity: 'roadworks/{item.properties.id}',
@@ -81,8 +80,7 @@ class RoadworksIT {
             """;
 
     /** A feature in the form of Berlin's feed, for its id, beginning, end and position. */
-    private static final String FEATURE =
-            """
+    private static final String FEATURE = """
             {"properties": {"id": "w%d", "street": "High Street", "validity": {"from": "%s", "to": %s}},
              "geometry": {"type": "Point", "coordinates": [%s]}}""";
 
@@ -248,8 +246,7 @@ class RoadworksIT {
 
     /** Returns for each client the ids of the current roadworks within 500 m of one of its sites. */
     private static Map<Integer, Set<String>> askPostgis(JsonNode feed, List<String> sites) throws SQLException {
-        String query =
-                """
+        String query = """
                 WITH roadworks AS MATERIALIZED (
                   SELECT feature #>> '{properties,id}' AS id,
                          ST_GeometryN(ST_GeomFromGeoJSON(feature -> 'geometry'), 1) AS at

@@ -65,8 +65,7 @@ import org.slf4j.LoggerFactory;
 /** Tests the stored rules through the command and the HTTP API, with two consoles and a security file. */
 class RulesIT {
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               ann: {password: '%1$s', roles: [operator]}
               bob: {password: '%1$s', roles: [operator]}
@@ -74,8 +73,7 @@ class RulesIT {
               operator: {permissions: [administer, read-state, read-history]}
             """;
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             # Our vans
             publish:
               - {topic: 'gps/{id}', entity: 'van/{id}', location: {lon: /lon, lat: /lat}}
@@ -305,9 +303,10 @@ class RulesIT {
                 cluster.history,
                 new SimpleMeterRegistry()));
 
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        ann.expect(200, "GET", "events", "").findValuesAsText("event"))
-                .containsExactlyInAnyOrder("enter", "exit"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(ann.expect(200, "GET", "events", "").findValuesAsText("event"))
+                                .containsExactlyInAnyOrder("enter", "exit"));
         JsonNode applied = ann.expect(200, "PUT", "rules", RULES.replace("[depot]", "[hangar]"));
         await().untilAsserted(() -> {
             JsonNode status = status();

@@ -86,8 +86,9 @@ class SharedSubscriptionIT {
     }
 
     private void assertNothingMissing(String neighborhoodId, List<GroupMember> members) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(GroupMember.missing(neighborhoodId, sent, members))
-                .isEmpty());
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(GroupMember.missing(neighborhoodId, sent, members))
+                        .isEmpty());
     }
 
     @Test
@@ -246,9 +247,10 @@ class SharedSubscriptionIT {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(witness.numbers("own")).contains(3));
         assertThat(member.numbers("shared")).containsExactly(2);
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                        CompactedView.sessions(stack.kafka, stack.topics, SessionKey.SUBSCRIPTION_PREFIX))
-                .noneMatch(key -> key.contains("rules-member")));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(
+                                CompactedView.sessions(stack.kafka, stack.topics, SessionKey.SUBSCRIPTION_PREFIX))
+                        .noneMatch(key -> key.contains("rules-member")));
     }
 
     private void retain(String payload, String entity) {

@@ -69,8 +69,7 @@ import picocli.CommandLine;
 class StateApiIT {
 
     private static final long TIME = Instant.parse("2026-05-04T10:15:00Z").toEpochMilli();
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               admin: {password: '%1$s', roles: [all]}
               state: {password: '%1$s', roles: [state]}

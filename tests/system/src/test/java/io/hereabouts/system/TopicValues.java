@@ -16,9 +16,12 @@ public final class TopicValues {
     /** Returns for each key, in record order, whether each record has a value. Probe records are omitted. */
     public static Map<String, List<Boolean>> of(KafkaConnection kafka, String topic) {
         Map<String, List<Boolean>> values = new TreeMap<>();
-        TopicReader.readAll(kafka, topic, record -> values.computeIfAbsent(
-                        new String(record.key(), StandardCharsets.UTF_8), key -> new ArrayList<>())
-                .add(record.value() != null));
+        TopicReader.readAll(
+                kafka,
+                topic,
+                record -> values.computeIfAbsent(
+                                new String(record.key(), StandardCharsets.UTF_8), key -> new ArrayList<>())
+                        .add(record.value() != null));
         return values;
     }
 }

@@ -207,8 +207,7 @@ final class Town {
                  running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots}
                  still-running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots, for: 12.5}
                  empty: {topic: '$hereabouts/aggregates/parked/#', raise: payload.reporting == 0}
-               """
-                .concat(stateAlarms.stream().map(StateAlarm::toYaml).collect(Collectors.joining()))
+               """.concat(stateAlarms.stream().map(StateAlarm::toYaml).collect(Collectors.joining()))
                 .replace(
                         "GARAGES",
                         "for: {stages: [{categories: [district]}]},"

@@ -90,8 +90,7 @@ final class TownFeed {
                location: {lon: item.lon, lat: item.lat}
                fields: {load: item.load, temp: item.temp}
                %2$s
-               """
-                .formatted(kind, hasOwnTimes() ? "time: item.time" : "");
+               """.formatted(kind, hasOwnTimes() ? "time: item.time" : "");
     }
 
     /** Returns the next answer, which the feed gives at this time. */

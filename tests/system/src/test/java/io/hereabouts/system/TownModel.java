@@ -200,7 +200,10 @@ final class TownModel {
      */
     int leastChanges(Town.Alarm rule, String entity, List<Message> messages) {
         return changes(
-                rule, entity, messages, (message, next) -> next.map(each -> arrivals.get(each) - arrivals.get(message)
+                rule,
+                entity,
+                messages,
+                (message, next) -> next.map(each -> arrivals.get(each) - arrivals.get(message)
                                 >= Math.min((double) (each.time() - message.time()), rule.seconds() + 1))
                         .orElse(true));
     }

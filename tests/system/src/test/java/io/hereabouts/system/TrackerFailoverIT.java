@@ -63,12 +63,10 @@ class TrackerFailoverIT {
     /** The time of the silence rule. It is shorter than the 10 s for which a killed tracker keeps its partitions. */
     private static final Duration SILENCE = Duration.ofSeconds(8);
 
-    private static final String VANS =
-            """
+    private static final String VANS = """
             collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, detect: 'enter,exit'}}
             silence: {vans: {topic: 'fleet/watched', after: %d}}
-            """
-                    .formatted(SILENCE.toSeconds());
+            """.formatted(SILENCE.toSeconds());
 
     private static final String NEAR_TRUCKS = "near: {geofences: {moving: 'truck/*'}, distance: 50, topic: 'workers'}";
 
@@ -80,8 +78,7 @@ class TrackerFailoverIT {
 
     private static final List<String> TRUCKS = onePerPartition("truck/");
 
-    private static final String WEBHOOKS =
-            """
+    private static final String WEBHOOKS = """
             webhooks:
               audit: {events: 'depots/#', url: '%s'}
               dispatch: {events: 'depots/#', url: 'http://127.0.0.1:%d/'}
@@ -98,8 +95,7 @@ class TrackerFailoverIT {
     private static final String AWAY = "geo:48.2,11.5";
     private static final String FAR_AWAY = "geo:48.3,11.5";
 
-    private static final String AUSTIN =
-            """
+    private static final String AUSTIN = """
             collections:
               districts: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}
               stops: {geofences: {stages: [{categories: [stop]}]}, distance: 50, hysteresis: 0}
@@ -109,8 +105,7 @@ class TrackerFailoverIT {
      * The SQL that computes the expected events. An enter is a fix inside a geofence whose predecessor was outside, and
      * an exit is the reverse.
      */
-    private static final String EXPECTED_EVENTS =
-            """
+    private static final String EXPECTED_EVENTS = """
             WITH inside AS MATERIALIZED (
                 SELECT bus, n, id FROM fix JOIN site ON id LIKE 'district/%' AND ST_Covers(shape, at)
                 UNION ALL
@@ -448,8 +443,7 @@ class TrackerFailoverIT {
                     return "(%d, 'bus/%s', '%s'::timestamptz, %s, %s)".formatted(line, row[0], row[1], row[6], row[5]);
                 })
                 .collect(Collectors.joining(","));
-        database.sql(
-                """
+        database.sql("""
                 CREATE TABLE site (id, shape) AS VALUES %s;
                 CREATE TABLE fix AS
                 SELECT bus, row_number() OVER (PARTITION BY bus ORDER BY line) AS n, time, ST_Point(lon, lat, 4326) AS at
@@ -457,8 +451,7 @@ class TrackerFailoverIT {
                 CREATE INDEX ON fix USING gist ((at::geography));
                 CREATE TABLE last_fix AS SELECT DISTINCT ON (bus) bus, at FROM fix ORDER BY bus, n DESC;
                 ANALYZE
-                """
-                        .formatted(siteRows, fixRows));
+                """.formatted(siteRows, fixRows));
     }
 
     private static List<String[]> rows(TestPostgis.Database database, String query) {

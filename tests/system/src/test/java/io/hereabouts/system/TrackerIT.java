@@ -80,12 +80,9 @@ class TrackerIT {
             webhooks:
               chat: {events: 'depots/enter/#', url-file: chat, body: {text: '{{event}} of {{entity}}'}}
               unsigned: {events: 'vans/slient', url-file: chat, secret-file: missing}
-            """
-                    .formatted(
-                            "detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30", BerlinAlarms.RULES);
+            """.formatted("detect: 'enter,exit,inside,dwell,cross', dwell: 150, hysteresis: 30", BerlinAlarms.RULES);
 
-    private static final String SECURITY =
-            """
+    private static final String SECURITY = """
             users:
               gw: {password: '%1$s', roles: [gateway]}
               analyst: {password: '%1$s', roles: [analyst]}
@@ -98,8 +95,7 @@ class TrackerIT {
                 publish: [{topics: '#', about: anything}]
                 subscribe: [{topics: ['#', '$hereabouts/events/#'], geofences: true}]
                 permissions: [read-world, write-world, read-state, read-history, administer]
-            """
-                    .formatted(Passwords.cheapHash("secret"));
+            """.formatted(Passwords.cheapHash("secret"));
 
     private static final int MAX_ENTITIES = 300;
 
@@ -376,9 +372,10 @@ class TrackerIT {
                 MqttPackets.message("trips/phone", AT_LEAST_ONCE, "old", "entity", "phone/1", "event-time", hourAgo));
         phone.publish("trips/phone", AT_LEAST_ONCE, "new", "entity", "phone/1");
 
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        api.expect(200, "GET", "history/track/phone%2F1", "").findValuesAsText("payload"))
-                .containsExactly("new"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(api.expect(200, "GET", "history/track/phone%2F1", "")
+                                .findValuesAsText("payload"))
+                        .containsExactly("new"));
     }
 
     @Test

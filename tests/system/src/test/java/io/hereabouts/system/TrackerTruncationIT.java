@@ -102,13 +102,11 @@ class TrackerTruncationIT {
         }
         receiver = started.add(new WebhookReceiver(0));
         history = started.add(wiring.history());
-        wiring.applyRules(
-                """
+        wiring.applyRules("""
                 alarms: {hot: {topic: cargo, raise: 'payload.celsius > 8'}}
                 history: {all: {topic: cargo}}
                 webhooks: {all: {events: '#', url: '%s', body: '{{entity}}'}}
-                """
-                        .formatted(receiver.url("/")));
+                """.formatted(receiver.url("/")));
     }
 
     @AfterEach
@@ -142,9 +140,10 @@ class TrackerTruncationIT {
         cutAndOverrun(processKeptAndLostRecords(), "readings-0|.*[.](publications|events|state)-0");
 
         assertOnlyNewRecordsAreProcessed();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(state)
-                .contains("kept/reading/0", "new/reading/0")
-                .doesNotContain("lost/reading/0"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(state)
+                        .contains("kept/reading/0", "new/reading/0")
+                        .doesNotContain("lost/reading/0"));
     }
 
     @Test

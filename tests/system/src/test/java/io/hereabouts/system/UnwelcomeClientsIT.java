@@ -45,17 +45,15 @@ class UnwelcomeClientsIT {
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        Path security = Files.writeString(
-                directory.resolve("security.yaml"),
-                """
+        Path security =
+                Files.writeString(directory.resolve("security.yaml"), """
                 users:
                   admin: {password: '%s', roles: [all, admin]}
                 anonymous: {roles: [all]}
                 roles:
                   all: {publish: [{topics: '#', about: anything}], subscribe: [{topics: '#'}]}
                   admin: {permissions: [administer]}
-                """
-                        .formatted(Passwords.cheapHash("secret")));
+                """.formatted(Passwords.cheapHash("secret")));
         Map<String, Object> settings =
                 new HashMap<>(EdgeKeystore.makeRsa(directory).settings());
         settings.putAll(Map.of("data", directory.resolve("data"), "security.file", security, "kafka.port", kafka));
@@ -129,10 +127,11 @@ class UnwelcomeClientsIT {
         String findings = CommandResult.of(doctor, "-p", String.valueOf(mqtt), "-u", "admin", "-P", "secret")
                 .out();
 
-        await().untilAsserted(() -> assertThat(List.of(up.output(), findings)).allSatisfy(text -> assertThat(text)
-                .containsPattern("\"lamp\".*127.0.0.1.*dev/Lamp #2")
-                .containsPattern("\"meter\\\\u000d\\\\u000a\".*127.0.0.1.*client id has a control character")
-                .containsPattern("127.0.0.1.*does not use TLS")));
+        await().untilAsserted(() -> assertThat(List.of(up.output(), findings))
+                .allSatisfy(text -> assertThat(text)
+                        .containsPattern("\"lamp\".*127.0.0.1.*dev/Lamp #2")
+                        .containsPattern("\"meter\\\\u000d\\\\u000a\".*127.0.0.1.*client id has a control character")
+                        .containsPattern("127.0.0.1.*does not use TLS")));
     }
 
     @ParameterizedTest

@@ -30,8 +30,7 @@ final class WarningFeed implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Segments are straight in lon/lat, so they get further positions before PostGIS reads them as geodesics. */
-    private static final String DISTANCES =
-            """
+    private static final String DISTANCES = """
             WITH parts AS (SELECT (ST_Dump(ST_Force2D(ST_GeomFromGeoJSON(?)))).geom AS part),
             shape AS MATERIALIZED (
               SELECT ST_UnaryUnion(ST_Collect(ST_MakeValid(part, 'method=structure keepcollapsed=false'))
@@ -74,12 +73,10 @@ final class WarningFeed implements AutoCloseable {
                 "[[[10,58],[28,71],[20,71],[10,58]]]");
         StringJoiner features = new StringJoiner(",", "{\"features\": [", "]}");
         for (int i = 0; i < polygons.size(); i++) {
-            features.add(
-                    """
+            features.add("""
                     {"id": %d, "properties": {"guid": "fire-%<d", "title": "Fire %<d"},
                      "geometry": {"type": "GeometryCollection", "geometries": [
-                       {"type": "Point", "coordinates": %s}, {"type": "Polygon", "coordinates": %s}]}}"""
-                            .formatted(i, JSON.readTree(polygons.get(i)).at("/0/0"), polygons.get(i)));
+                       {"type": "Point", "coordinates": %s}, {"type": "Polygon", "coordinates": %s}]}}""".formatted(i, JSON.readTree(polygons.get(i)).at("/0/0"), polygons.get(i)));
         }
         return new WarningFeed(JSON.readTree(features.toString()));
     }

@@ -314,9 +314,10 @@ class WillIT {
                 assertThat(late.subscribeAsync(topic, 1, TwoEdges.neighborhood(), "here")
                                 .join())
                         .isEqualTo(Ack.granted(1));
-                await().atMost(Duration.ofSeconds(5)).untilAsserted(() -> assertThat(received)
-                        .extracting(MqttPackets::payload)
-                        .containsExactly(payloads));
+                await().atMost(Duration.ofSeconds(5))
+                        .untilAsserted(() -> assertThat(received)
+                                .extracting(MqttPackets::payload)
+                                .containsExactly(payloads));
                 assertThat(received).allMatch(Mqtt5Publish::isRetain);
             }
         });
@@ -356,8 +357,9 @@ class WillIT {
     }
 
     private void assertNothingRetained() {
-        await().atMost(SOON).until(() -> CompactedView.of(stack.kafka, stack.topics.retained()).keySet().stream()
-                .noneMatch(key -> key.contains(topic)));
+        await().atMost(SOON)
+                .until(() -> CompactedView.of(stack.kafka, stack.topics.retained()).keySet().stream()
+                        .noneMatch(key -> key.contains(topic)));
     }
 
     @Test

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the members of each place; null if they are the entities inside the geofences of a collection
  */
-public record Aggregate(MemberValues values, Set<String> places, @Nullable PlaceMembers membership) {
+public record Aggregate(
+        MemberValues values, Set<String> places, @Nullable PlaceMembers membership) {
 
     public AggregateRule rule() {
         return values.rule();

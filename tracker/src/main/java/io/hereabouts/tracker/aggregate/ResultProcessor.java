@@ -139,11 +139,13 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         lastMarkedAt = now;
         // The interval may have become shorter, or the clock may have been set back.
         due.values().removeIf(time -> time > now + FIRST_RESULT_MILLIS);
-        aggregates.resolved().forEach((name, aggregate) -> aggregate.places().stream()
-                .map(place -> ContributionKeys.ofResult(place, name))
-                .filter(key -> ContributionKeys.partitionOf(key, partitions)
-                        == context().taskId().partition())
-                .forEach(this::mark));
+        aggregates
+                .resolved()
+                .forEach((name, aggregate) -> aggregate.places().stream()
+                        .map(place -> ContributionKeys.ofResult(place, name))
+                        .filter(key -> ContributionKeys.partitionOf(key, partitions)
+                                == context().taskId().partition())
+                        .forEach(this::mark));
         try (var all = results.all()) {
             all.forEachRemaining(entry -> mark(entry.key));
         }

@@ -133,8 +133,11 @@ public final class LateAlarms {
         long time = fix.getTime();
         Place place = where.earlier(alarm.rule(), time, fix);
         AlarmTrack track = alarms.trackOf(alarm);
-        AlarmGap gap = GAPS.at(track.getGaps(), time, each -> each.getBefore().stream()
-                .anyMatch(open -> open.getHolders().contains(each.getTopic())));
+        AlarmGap gap = GAPS.at(
+                track.getGaps(),
+                time,
+                each -> each.getBefore().stream()
+                        .anyMatch(open -> open.getHolders().contains(each.getTopic())));
         if (gap != null && place.isElsewhere()) {
             var topics = new AlarmTopics(track.getTopics(), gap.getTopic(), time, /* hasDeviceTime= */ true);
             applyInGap(alarm, message, topics, /* matches= */ false);

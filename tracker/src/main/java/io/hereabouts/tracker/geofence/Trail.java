@@ -23,7 +23,12 @@ final class Trail {
      * @param since when Kafka stored the fix
      * @param previous the fix from which the entity has come; null if there is none
      */
-    record Position(double lon, double lat, long time, long since, @Nullable LastFix previous) {
+    record Position(
+            double lon,
+            double lat,
+            long time,
+            long since,
+            @Nullable LastFix previous) {
 
         /** A time that is never recent, and before which no fix is late. */
         private static final long NO_FIX = Long.MIN_VALUE / 4;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the kind of event, such as {@code enter} or {@code silent}
  * @param fix the location of the entity; null if it has never reported one
  */
-public record TrackerEvent(String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
+public record TrackerEvent(
+        String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
 
     /** The member of the payload that says why an event has happened, if that is not the usual cause. */
     public static final String REASON = "reason";

@@ -127,12 +127,15 @@ public final class RuleResolver {
         List<RuleProblem> all = new ArrayList<>(problems);
         ResolvedRules current = rules;
         if (current != null) {
-            current.alarms().forEach((name, alarm) -> alarm.problem()
-                    .ifPresent(text -> all.add(new RuleProblem("alarms", name, text))));
-            current.aggregates().resolved().forEach((name, aggregate) -> aggregate
-                    .values()
-                    .problem()
-                    .ifPresent(text -> all.add(new RuleProblem("aggregates", name, text))));
+            current.alarms()
+                    .forEach((name, alarm) ->
+                            alarm.problem().ifPresent(text -> all.add(new RuleProblem("alarms", name, text))));
+            current.aggregates()
+                    .resolved()
+                    .forEach((name, aggregate) -> aggregate
+                            .values()
+                            .problem()
+                            .ifPresent(text -> all.add(new RuleProblem("aggregates", name, text))));
         }
         return all;
     }
@@ -277,10 +280,12 @@ public final class RuleResolver {
                 current.add(new RuleProblem("aggregates", rule.name(), problem));
             }
         }
-        document.alarms().forEach(rule -> unknownAggregate(rule.topic(), document)
-                .ifPresent(problem -> current.add(new RuleProblem("alarms", rule.name(), problem))));
-        document.history().forEach(rule -> unknownAggregate(rule.topic(), document)
-                .ifPresent(problem -> current.add(new RuleProblem("history", rule.name(), problem))));
+        document.alarms()
+                .forEach(rule -> unknownAggregate(rule.topic(), document)
+                        .ifPresent(problem -> current.add(new RuleProblem("alarms", rule.name(), problem))));
+        document.history()
+                .forEach(rule -> unknownAggregate(rule.topic(), document)
+                        .ifPresent(problem -> current.add(new RuleProblem("history", rule.name(), problem))));
         current.stream().filter(each -> !problems.contains(each)).forEach(each -> LOG.warn("The rule {}", each));
         current.addAll(waiting);
         problems = current;

@@ -48,14 +48,16 @@ public final class ClockSetBack {
                     .replaceAll(each -> new LiveTopic(each.getTopic(), Math.min(each.getLastHeard(), appendedAt)));
         }
         copy.getPayloads().replaceAll(each -> notAfter(latest, each));
-        copy.getTracks().replaceAll(each -> CollectionTrack.newBuilder(each)
-                .setFix(notAfter(latest, each.getFix()))
-                .build());
-        copy.getAlarmTracks().replaceAll(each -> AlarmTrack.newBuilder(each)
-                .setTime(Math.min(each.getTime(), latest))
-                .setTopics(List.of())
-                .setGaps(List.of())
-                .build());
+        copy.getTracks()
+                .replaceAll(each -> CollectionTrack.newBuilder(each)
+                        .setFix(notAfter(latest, each.getFix()))
+                        .build());
+        copy.getAlarmTracks()
+                .replaceAll(each -> AlarmTrack.newBuilder(each)
+                        .setTime(Math.min(each.getTime(), latest))
+                        .setTopics(List.of())
+                        .setGaps(List.of())
+                        .build());
         return copy.build();
     }
 

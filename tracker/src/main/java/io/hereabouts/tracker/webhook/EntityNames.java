@@ -63,9 +63,11 @@ final class EntityNames {
 
     private Map<String, String> read(List<String> ids) throws WorldUnavailableException {
         Map<String, String> names = new HashMap<>();
-        world.entities(ids.stream().map(EntityId::of).toList(), entity -> entity.properties()
-                .displayName()
-                .ifPresent(name -> names.put(entity.id().value(), name)));
+        world.entities(
+                ids.stream().map(EntityId::of).toList(),
+                entity -> entity.properties()
+                        .displayName()
+                        .ifPresent(name -> names.put(entity.id().value(), name)));
         return names;
     }
 

@@ -38,8 +38,7 @@ class AggregatesTest {
     private static final String WEST = "POLYGON ((0 1, 1 1, 1 2, 0 2, 0 1))";
     private static final String EAST = "POLYGON ((1 1, 2 1, 2 2, 1 2, 1 1))";
 
-    private static final String PARKING =
-            """
+    private static final String PARKING = """
             aggregates:
               parking:
                 for: {stages: [{categories: [district]}]}
@@ -49,8 +48,7 @@ class AggregatesTest {
                   free: {sum: payload.free}
             """;
 
-    private static final String BUSES =
-            """
+    private static final String BUSES = """
             collections:
               districts: {geofences: {stages: [{categories: [district]}]}, topic: 'fleet/#'}
             aggregates:
@@ -141,9 +139,7 @@ class AggregatesTest {
     @Test
     void shouldComputeEachOperationForTheMembersThatPassTheFilter() throws Exception {
         tracker.addSite("garage/3", "POINT (0.6 1.5)");
-        tracker.useRules(
-                PARKING
-                        + """
+        tracker.useRules(PARKING + """
                       low: {min: payload.free}
                       high: {max: payload.free}
                       mean: {mean: payload.free, weight: payload.size}
@@ -241,8 +237,9 @@ class AggregatesTest {
         tracker.useRules(PARKING + "alarms: {full: {" + topic + ", raise: payload.free < 3}}\n" + "history: {free: {"
                 + topic + "}}");
 
-        assertThat(tracker.resolver.problems()).hasSize(problems).allMatch(problem -> problem.text()
-                .startsWith("selects no result"));
+        assertThat(tracker.resolver.problems())
+                .hasSize(problems)
+                .allMatch(problem -> problem.text().startsWith("selects no result"));
     }
 
     @Test
@@ -273,8 +270,7 @@ class AggregatesTest {
 
     @Test
     void shouldCountTheEntitiesInsideTheGeofencesOfACollection() throws Exception {
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections:
                   districts: {geofences: {stages: [{categories: [district]}]}}
                 aggregates:

@@ -34,9 +34,11 @@ public final class AggregatorDriver implements AutoCloseable {
         Properties settings = new Properties();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
         Aggregator application = new Aggregator(
-                KafkaConnection.to("unused:1"), TOPICS, UserPropertyNames.DEFAULT, settings, () -> tracker.resolver
-                        .rules()
-                        .aggregates());
+                KafkaConnection.to("unused:1"),
+                TOPICS,
+                UserPropertyNames.DEFAULT,
+                settings,
+                () -> tracker.resolver.rules().aggregates());
         this.driver = new TopologyTestDriver(
                 application.topology(1, Stores.inMemoryKeyValueStore(ResultProcessor.CONTRIBUTIONS)),
                 settings,

@@ -37,8 +37,7 @@ class AlarmsTest {
     private static final String FAST = "alarms: {fast: {topic: 'fleet/#', raise: 'payload.speed > 50'}}";
     private static final String FAST_FOR_10 = FAST.replace("}}", ", for: 10}}");
 
-    private static final String SPEEDING =
-            """
+    private static final String SPEEDING = """
             collections:
               schools: {geofences: {stages: [{categories: [school]}]}, distance: 100, detect: cross, properties: [name]}
             alarms:
@@ -411,8 +410,7 @@ class AlarmsTest {
 
     @Test
     void shouldReportAnExpressionThatFailsForEveryMessageWithoutRevealingValues() throws Exception {
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 alarms:
                   typo: {raise: 'payload.sped > 50'}
                   type: {raise: 'payload.speed > 50', clear: "payload.speed.startsWith('s')"}
@@ -457,8 +455,7 @@ class AlarmsTest {
 
     @Test
     void shouldSkipOnlyTheCostlyTestsOfALargeMessageAndSaySo() throws Exception {
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 alarms:
                   costly: {raise: "text.matches('a{60}')"}
                   cheap: {raise: "text.startsWith('a')"}

@@ -45,8 +45,7 @@ class MixedMessagesTest {
 
     private static final String WARM = "alarms: {warm: {topic: 'cold/#', raise: 'payload.temp > 8', %s}}";
 
-    private static final String ZONES =
-            """
+    private static final String ZONES = """
             collections: {zones: {geofences: {stages: [{categories: [school]}]}, distance: 100}}
             alarms: {warm: {topic: 'cold/#', collection: zones, raise: 'payload.temp > 8'}}
             """;
@@ -343,8 +342,7 @@ class MixedMessagesTest {
     void shouldTestAnAlarmOnlyOutsideAllGeofences() throws Exception {
         tracker.addSite("depot/1", "POINT (13.4 52.5)");
         // The collection's topic filter matches none of the fixes.
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 100, topic: 'vans/#'}}
                 alarms: {warm: {topic: 'cold/#', outside: depots, raise: 'payload.temp > 8'}}
                 """);
@@ -364,8 +362,7 @@ class MixedMessagesTest {
 
     private void watchOutsideTheDepot() throws Exception {
         tracker.addSite("depot/1", "POINT (13.4 52.5)");
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 100}}
                 alarms: {warm: {topic: 'cold/#', outside: depots, raise: 'payload.temp > 8'}}
                 """);
@@ -396,10 +393,7 @@ class MixedMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     in 0, out 20, warm 15, out 10                  | raised 15
                     in 0, out 20, out 10, warm 15                  | raised 15
                     in 0, out 20, warm 10, out 10                  | raised 10

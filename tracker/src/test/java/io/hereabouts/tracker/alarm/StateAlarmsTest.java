@@ -146,10 +146,11 @@ class StateAlarmsTest {
         tracker.publish("van/7", values("{'secret':1,'open':false}").setTopic("private/7"));
         tracker.publish("van/7", values("{'speed':30}"));
 
-        assertThat(alarmEvents()).singleElement().satisfies(event -> assertThat(
-                        event.get("payload").fieldNames())
-                .toIterable()
-                .containsExactlyInAnyOrder("open", "speed"));
+        assertThat(alarmEvents())
+                .singleElement()
+                .satisfies(event -> assertThat(event.get("payload").fieldNames())
+                        .toIterable()
+                        .containsExactlyInAnyOrder("open", "speed"));
     }
 
     @Test

@@ -26,8 +26,7 @@ class StateBudgetTest {
     private static final String VAN = "van/7";
     private static final Map<String, String> LARGE = Map.of("note", "x".repeat(10_000));
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50, properties: [note]}}
             alarms:
               at-site: {topic: fleet/gps, collection: sites, raise: 'payload.on'}

@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CollectionEventsTest {
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             collections:
               customers:
                 geofences: {stages: [{categories: [site]}]}
@@ -255,12 +254,13 @@ class CollectionEventsTest {
         tracker.addSite("site/12", "POINT (13.45 52.5)");
 
         assertThat(geofences()).isEmpty();
-        assertThat(tracker.events()).singleElement().satisfies(exit -> assertThat(
-                        payload(exit).toString().replace('"', '\''))
-                .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
-                        + "'rule':'customers',"
-                        + "'time':'2026-05-04T10:02:02Z','since':'2026-05-04T10:01:00Z','location':[13.4,52.5],"
-                        + "'properties':{'tier':'gold'},'reason':'changed'}"));
+        assertThat(tracker.events())
+                .singleElement()
+                .satisfies(exit -> assertThat(payload(exit).toString().replace('"', '\''))
+                        .isEqualTo("{'event':'exit','entity':'van/7','geofence':'site/12','collection':'customers',"
+                                + "'rule':'customers',"
+                                + "'time':'2026-05-04T10:02:02Z','since':'2026-05-04T10:01:00Z','location':[13.4,52.5],"
+                                + "'properties':{'tier':'gold'},'reason':'changed'}"));
     }
 
     @Test
@@ -284,9 +284,10 @@ class CollectionEventsTest {
         tracker.addSite("site/13", "POINT (13.45 52.5)");
 
         assertThat(geofences()).containsExactly("site/13");
-        assertThat(tracker.events()).singleElement().satisfies(enter -> assertThat(
-                        payload(enter).toString())
-                .contains("\"time\":\"2026-05-04T10:02:01Z\"", "\"initial\":true", "\"reason\":\"changed\""));
+        assertThat(tracker.events())
+                .singleElement()
+                .satisfies(enter -> assertThat(payload(enter).toString())
+                        .contains("\"time\":\"2026-05-04T10:02:01Z\"", "\"initial\":true", "\"reason\":\"changed\""));
     }
 
     @Test

@@ -138,8 +138,7 @@ class MovingGeofencesTest {
 
     @Test
     void shouldNotTestALateMessageAgainstMovingGeofences() throws Exception {
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections:
                   near: {geofences: {moving: 'truck/*'}, distance: 50}
                   sites: {geofences: {stages: [{categories: [site]}]}}
@@ -473,9 +472,7 @@ class MovingGeofencesTest {
 
     @Test
     void shouldFireOnlyTheTimersFromBeforeAGeofenceWasStaleWhenTheTrackerCatchesUp() throws Exception {
-        tracker.useRules(
-                RULES.formatted("detect: [dwell, exit], dwell: 400")
-                        + """
+        tracker.useRules(RULES.formatted("detect: [dwell, exit], dwell: 400") + """
                 alarms:
                   early: {collection: near, raise: 'true', for: 200}
                   late: {collection: near, raise: 'true', for: 400}

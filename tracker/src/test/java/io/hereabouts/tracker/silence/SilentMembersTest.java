@@ -28,8 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests silence rules with {@code entities}. */
 class SilentMembersTest {
 
-    private static final String RULES =
-            """
+    private static final String RULES = """
             silence:
               meters: {topic: 'home/#', after: 900, entities: {stages: [{categories: [meter]}]}}
             """;

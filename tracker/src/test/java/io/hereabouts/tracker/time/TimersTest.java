@@ -100,8 +100,7 @@ class TimersTest {
 
     @Test
     void shouldNotTakeMessagesForLateAfterTheClockWasSetBack() throws Exception {
-        tracker.useRules(
-                """
+        tracker.useRules("""
                 collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}
                 alarms: {hot: {topic: 'fleet/#', raise: 'payload.celsius > 8'}}
                 """);
@@ -177,10 +176,12 @@ class TimersTest {
             tracker.useRules(SILENCE.replace("vans", name));
             tracker.pass(ofSeconds(1));
 
-            assertThat(tracker.events()).singleElement().satisfies(event -> assertThat(
-                            payload(event).toString().replace('"', '\''))
-                    .isEqualTo("{'event':'silent','entity':'van/7','rule':'" + name + "','time':'2026-05-04T10:05:00Z',"
-                            + "'since':'2026-05-04T10:00:00Z','location':[13.4,52.5]}"));
+            assertThat(tracker.events())
+                    .singleElement()
+                    .satisfies(event -> assertThat(payload(event).toString().replace('"', '\''))
+                            .isEqualTo("{'event':'silent','entity':'van/7','rule':'" + name
+                                    + "','time':'2026-05-04T10:05:00Z',"
+                                    + "'since':'2026-05-04T10:00:00Z','location':[13.4,52.5]}"));
         }
     }
 

@@ -50,14 +50,12 @@ final class StreetPlan {
     private static final double MAX_PARK_SQUARE_METRES = 55_000;
     private static final double MAX_FIELD_SQUARE_METRES = 70_000;
 
-    private static final List<String> STEMS = List.of(
-            """
+    private static final List<String> STEMS = List.of("""
             Abbey Acorn Alder Anchor Ash Baker Barley Beacon Beech Bell Birch Brewery Brook Castle Cedar Chapel
             Cherry Chestnut Clover College Cooper Corn Crown Dove Elm Falcon Fern Ferry Forge Fountain Fox Garden
             Glover Granary Hawthorn Hazel Heather Heron Holly Ivy Juniper Lark Laurel Library Lime Linden Maple
             Mason Meadow Mill Oak Orchard Pine Poplar Potter Priory Raven Rope Rose Rowan Saddler Salt School Silver
-            Spring Swan Tanner Theatre Tower Vine Walnut Weaver Well Willow Wren Yew"""
-                    .split("\\s+"));
+            Spring Swan Tanner Theatre Tower Vine Walnut Weaver Well Willow Wren Yew""".split("\\s+"));
 
     final LineString limits;
     final LineString river;

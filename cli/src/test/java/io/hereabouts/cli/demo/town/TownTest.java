@@ -116,10 +116,12 @@ class TownTest {
                 .distinct()
                 .toList();
 
-        assertThat(town.all("site/stop")).hasSizeGreaterThan(12).allSatisfy(stop -> assertThat(halts)
-                .filteredOn(halt -> halt.nextStop().equals(name(stop)))
-                .isNotEmpty()
-                .allMatch(halt -> inMetres(halt).isWithinDistance(TO_METRES.transform(stop.geometry()), 10)));
+        assertThat(town.all("site/stop"))
+                .hasSizeGreaterThan(12)
+                .allSatisfy(stop -> assertThat(halts)
+                        .filteredOn(halt -> halt.nextStop().equals(name(stop)))
+                        .isNotEmpty()
+                        .allMatch(halt -> inMetres(halt).isWithinDistance(TO_METRES.transform(stop.geometry()), 10)));
         assertThat(town.busLines())
                 .map(line -> inMetres(line.trip().get(line.trip().size() - 1)))
                 .allMatch(inMetres(town, "site/depot")::contains);

@@ -22,8 +22,7 @@ final class FeedAdvice {
     /** The ids that GeoServer gives to the features of a layer without a primary key. */
     private static final Pattern TEMPORARY_ID = Pattern.compile("\\bfid--?\\p{XDigit}+_\\p{XDigit}+_");
 
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
               each: /features
               to: 'readings/feature/{item.properties["%1$s"]}'
               entity: 'feature/{item.properties["%1$s"]}'

@@ -272,8 +272,9 @@ final class FeedSource implements Connector {
 
     @Override
     public List<Dependency> dependencies() {
-        return List.of(new Dependency("the feed at " + config.feed(), () -> Stream.ofNullable(feedProblem)
-                .toList()));
+        return List.of(new Dependency(
+                "the feed at " + config.feed(),
+                () -> Stream.ofNullable(feedProblem).toList()));
     }
 
     @Override

@@ -46,7 +46,10 @@ final class SourceRecords {
     /** The publications of a record. If some of its items are bad, the record is also a dead letter. */
     record Good(List<RecordMapper.Mapped> mapped, @Nullable Bad rest) implements Outcome {}
 
-    record Bad(ConsumerRecord<byte[], byte[]> record, String reason, @Nullable String detail) implements Outcome {}
+    record Bad(
+            ConsumerRecord<byte[], byte[]> record,
+            String reason,
+            @Nullable String detail) implements Outcome {}
 
     record Tombstone() implements Outcome {}
 

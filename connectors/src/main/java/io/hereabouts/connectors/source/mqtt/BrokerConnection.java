@@ -115,10 +115,11 @@ record BrokerConnection(
                         .send()
                         .thenApply(Mqtt3ConnAck::isSessionPresent),
                 () -> client.subscribeWith()
-                        .addSubscriptions(config.filters().stream().map(filter -> Mqtt3Subscription.builder()
-                                .topicFilter(filter.value())
-                                .qos(MqttQos.AT_LEAST_ONCE)
-                                .build()))
+                        .addSubscriptions(config.filters().stream()
+                                .map(filter -> Mqtt3Subscription.builder()
+                                        .topicFilter(filter.value())
+                                        .qos(MqttQos.AT_LEAST_ONCE)
+                                        .build()))
                         .send(),
                 client::disconnect);
     }

@@ -61,8 +61,7 @@ class KafkaReplayIT {
                     .append('\n');
         }
         Path file = Files.writeString(directory.resolve("made.csv"), csv);
-        RowMapping mapping = RowMapping.parse(
-                """
+        RowMapping mapping = RowMapping.parse("""
                 {"entity": "{/id}", "to": "s/{/id}", "time": "/at", "time-format": "epoch-millis",
                  "fields": {"v": "/v"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
@@ -92,8 +91,7 @@ class KafkaReplayIT {
     @Test
     void shouldLocateARowWithoutPositionButNotARowWithoutFix() throws Exception {
         Path file = Files.writeString(directory.resolve("van.csv"), "at,x,y\n1,,\n2,0,0\n");
-        RowMapping mapping = RowMapping.parse(
-                """
+        RowMapping mapping = RowMapping.parse("""
                 {"entity": "van", "to": "s", "time": "/at", "time-format": "epoch-millis",
                  "location": {"lon": "/x", "lat": "/y"}, "fields": {"at": "/at"}}""");
         try (ReplayKafka kafka = new ReplayKafka();
@@ -156,8 +154,10 @@ class KafkaReplayIT {
             assertThat(after).isNotEmpty();
             assertThat(before.size() + after.size()).isEqualTo(sent);
             assertThat(before).allMatch(n -> n < after.get(0));
-            assertThat(kafka.read(next)).allSatisfy(r -> assertThat(r.partition())
-                    .isEqualTo(Partitions.partitionOf(EntityId.of(new String(r.key(), StandardCharsets.UTF_8)), 9)));
+            assertThat(kafka.read(next))
+                    .allSatisfy(r -> assertThat(r.partition())
+                            .isEqualTo(Partitions.partitionOf(
+                                    EntityId.of(new String(r.key(), StandardCharsets.UTF_8)), 9)));
         }
     }
 
@@ -205,8 +205,7 @@ class KafkaReplayIT {
     void shouldFailWithCountsWhenKafkaDoesNotTakeAPublication() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("big.csv"), "id,at,v\na,1,x\na,2," + "y".repeat(100_000) + "\na,3,x\n");
-        RowMapping mapping = RowMapping.parse(
-                """
+        RowMapping mapping = RowMapping.parse("""
                 {"entity": "{/id}", "to": "s/{/id}", "time": "/at", "time-format": "epoch-millis",
                  "fields": {"v": "/v"}}""");
         try (ReplayKafka kafka = new ReplayKafka()) {
@@ -223,9 +222,7 @@ class KafkaReplayIT {
 
     @Test
     void shouldGiveTheTwoHoursOfTheAutumnChangeTheirOwnTimes() throws Exception {
-        Path made = Files.writeString(
-                directory.resolve("october.csv"),
-                """
+        Path made = Files.writeString(directory.resolve("october.csv"), """
                 mq_name;tag;stunde;q
                 TE001;27.10.2024;1;1
                 TE001;27.10.2024;2;2
@@ -234,8 +231,7 @@ class KafkaReplayIT {
                 TE002;27.10.2024;2;5
                 TE002;27.10.2024;3;6
                 """);
-        RowMapping mapping = RowMapping.parse(
-                """
+        RowMapping mapping = RowMapping.parse("""
                 {"entity": "{/mq_name}", "to": "s/{/mq_name}", "time": "{/tag} {/stunde}",
                  "time-format": "dd.MM.yyyy H", "time-zone": "Europe/Berlin", "fields": {"q": "/q"},
                  "file": {"separator": ";"}}""");
@@ -274,8 +270,7 @@ class KafkaReplayIT {
                         "\"D\";01.03.2024 06:00;",
                         "E;01.03.2024 10"));
         Path rejects = directory.resolve("rejects.csv");
-        RowMapping mapping = RowMapping.parse(
-                """
+        RowMapping mapping = RowMapping.parse("""
                 {"entity": "{/id}", "to": "s/{/id}", "time": "/zeit", "time-format": "dd.MM.yyyy HH:mm",
                  "time-zone": "Europe/Berlin", "fields": {"wert": "/wert"},
                  "file": {"separator": ";", "decimal": ","}}""");

@@ -36,9 +36,7 @@ class FeedAnswerFuzzTest {
         for (ListRule rule : ListRule.all()) {
             MAPPINGS.add(RowMapping.parseForFeed(rule.mapping()));
         }
-        MAPPINGS.add(
-                RowMapping.parseForFeed(
-                        """
+        MAPPINGS.add(RowMapping.parseForFeed("""
                 each: /features
                 to: warnings
                 entity: 'warning/{item.id}'

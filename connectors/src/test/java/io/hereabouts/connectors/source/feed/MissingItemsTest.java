@@ -24,10 +24,7 @@ class MissingItemsTest {
      * several pages, and one with {@code ?} is incomplete. The source restarts before an answer with {@code !}.
      */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     half is removed at once            | abcd ab             | abcd ab
                     more than half waits               | abcd a a            | abcd abcd a
                     a glitch removes nothing           | abc - abc - abc     | abc abc abc abc abc

@@ -14,10 +14,7 @@ class PollScheduleTest {
     private final PollSchedule schedule = new PollSchedule(Duration.ofSeconds(30));
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     {"data": {"ttl": 5}, "ttl": 60, "last_updated": 1} | 60
                     {"last_updated": 1, "ttl": 10}                     | 30
                     {"ttl": 60000}                                     | 30

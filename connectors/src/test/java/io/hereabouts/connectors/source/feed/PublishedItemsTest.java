@@ -40,8 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PublishedItemsTest {
 
-    private static final String MAPPING =
-            """
+    private static final String MAPPING = """
             each: /vans
             to: 'vans/{item.id}/{has(item.route) ? item.route : "none"}'
             entity: 'van/{item.id}'
@@ -90,8 +89,7 @@ class PublishedItemsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 15, 100, 3_600, -1})
     void shouldKeepAListedItemFreshForTheRulesAndItsTimesInOrder(int lag) throws Exception {
-        useRules(
-                """
+        useRules("""
                 silence: {quiet: {topic: 'vans/1/#', after: 45}}
                 aggregates: {sum: {topic: 'vans/2/#', collection: c, max-age: 45}}
                 collections: {c: {geofences: {stages: [{categories: [site]}]}}}""");
@@ -117,8 +115,7 @@ class PublishedItemsTest {
 
     @Test
     void shouldWarnOfTheRulesForItsItemsThatTheIntervalCannotMeet() throws Exception {
-        useRules(
-                """
+        useRules("""
                 silence: {a: {after: 120}, b: {after: 121}, c: {topic: 'buses/#', after: 10}}
                 aggregates: {buses: {collection: d, max-age: 45}}
                 collections: {d: {topic: 'buses/#', geofences: {stages: [{categories: [site]}]}}}""");
@@ -272,8 +269,7 @@ class PublishedItemsTest {
 
     @Test
     void shouldRefuseAnAnswerWithoutPositionsWhoseFieldsAreAllNull() throws Exception {
-        RowMapping optional = RowMapping.parseForFeed(
-                """
+        RowMapping optional = RowMapping.parseForFeed("""
                 {each: payload, to: 'vans/{item.id}', entity: 'van/{item.id}', location: {lon: item.lon, lat: item.lat},
                  fields: {speed: 'has(item.speed) ? item.speed : null'}}""");
 

@@ -35,10 +35,7 @@ class ReadyMappingsTest {
     private final List<String> out = new ArrayList<>();
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     stations | {"station_id": 7, "num_bikes_available": 4}        | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
                     stations | {"station_id": "7", "num_vehicles_available": 4}   | station/7 time=2024-03-01T10:15:00Z {"bikes":4}
                     bikes    | {"bike_id": "b", "lon": 8.6, "lat": 49.4, "last_reported": null} | bike/b location=8.6,49.4 time=2024-03-01T10:15
@@ -52,22 +49,17 @@ class ReadyMappingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     true    | false   | 4
                     1       | 0       | 4.0
                     "1"     | "0"     | "4"
                     "true"  | "False" | "4.0"
                     """)
     void shouldGiveEachFieldOfGbfsOneType(String yes, String no, String four) throws Exception {
-        String station =
-                """
+        String station = """
                 {"data": {"stations": [{"station_id": 7, "is_renting": %s, "num_bikes_available": %3$s,
                   "num_docks_available": %3$s}]}}""";
-        String bike =
-                """
+        String bike = """
                 {"data": {"bikes": [{"bike_id": 7, "is_reserved": %s, "is_disabled": %s, "current_range_meters": %s}]}}""";
 
         assertThat(lastSample(station.formatted(yes, no, four))).endsWith("{\"bikes\":4,\"docks\":4,\"renting\":true}");
@@ -94,8 +86,7 @@ class ReadyMappingsTest {
         "null, 0, 10:30"
     })
     void shouldDateAVehicleByTheFirstTimeThatIsKnown(String own, String ofFeed, String expected) throws Exception {
-        String answer =
-                """
+        String answer = """
                 {"last_updated": %s, "data": {"bikes": [{"bike_id": 7, "lon": 8, "lat": 49, "last_reported": %s}]}}""";
 
         assertThat(lastSample(answer.formatted(ofFeed, own))).contains("time=2024-03-01T" + expected);
@@ -170,11 +161,7 @@ class ReadyMappingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     'time': '1', 'publicID': 'a', 'mmi': 3 | 'time': '2', 'publicID': 'b', 'mmi': 3 | publicID, time
                     'FID': 1, 'GlobalID': 'a', 'x': 0.5    | 'FID': 2, 'GlobalID': 'b', 'x': 1.5    | GlobalID, FID
                     'road no.': 'a', 'note': 'c'           | 'road no.': 'b', 'note': null          | road no.
@@ -223,8 +210,7 @@ class ReadyMappingsTest {
 
     @Test
     void shouldPrintAMappingThatReadsTheSameItems() throws Exception {
-        String answer =
-                """
+        String answer = """
                 {"features": [{"properties": {"id": "r1", "lanes": 2},
                   "geometry": {"type": "LineString", "coordinates": [[8, 49], [9, 49]]}}]}""";
         fit(answer);

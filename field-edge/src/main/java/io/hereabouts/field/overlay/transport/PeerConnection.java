@@ -122,8 +122,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             throw new IllegalArgumentException("unexpected frame of type " + type);
         } else if (from != null && type == MESSAGE) {
             listener.received(
-                    from, Codec.decode(ByteBufUtil.getBytes(frame), OverlayMessage.class), () -> ctx.executor()
-                            .execute(this::processed));
+                    from,
+                    Codec.decode(ByteBufUtil.getBytes(frame), OverlayMessage.class),
+                    () -> ctx.executor().execute(this::processed));
         } else if (from != null) {
             for (int count = frame.readInt(); count > 0; count--) {
                 Sent sent = unconfirmed.remove();

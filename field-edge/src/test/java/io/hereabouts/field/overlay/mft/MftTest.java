@@ -263,8 +263,9 @@ class MftTest {
         group.run(3_000);
         MftSubscriber subscriber = new MftSubscriber("s", Set.of(ALL));
         broker(group, "b1").received("s", subscriber.attach());
-        subscriber.repair(new OverlayMessage.Filters(List.of())).forEach(sub -> broker(group, "b1")
-                .received("s", sub));
+        subscriber
+                .repair(new OverlayMessage.Filters(List.of()))
+                .forEach(sub -> broker(group, "b1").received("s", sub));
         group.settle();
         broker(group, "b1").linkDown("s", List.of());
         assertThat(wayOfAPublication(group, "b2")).containsExactly("b2>b1 Pub");
@@ -437,9 +438,11 @@ class MftTest {
         group.link(chain.get(1), chain.get(2));
         group.run(15_000);
 
-        group.nodes.values().forEach(node -> assertThat(Stream.concat(
-                        node.delivered.stream().map(Map.Entry::getValue), node.journal.publications().stream()))
-                .containsExactlyInAnyOrderElementsOf(published));
+        group.nodes
+                .values()
+                .forEach(node -> assertThat(Stream.concat(
+                                node.delivered.stream().map(Map.Entry::getValue), node.journal.publications().stream()))
+                        .containsExactlyInAnyOrderElementsOf(published));
     }
 
     @ParameterizedTest
@@ -481,8 +484,9 @@ class MftTest {
             assertThat(at).isEqualTo(Collections.min(partition));
             Entry last = node.publish("all");
             group.settle();
-            partition.stream().filter(other -> !other.equals(node.id)).forEach(other -> assertThat(delivered)
-                    .contains(Map.entry("t/" + other, last)));
+            partition.stream()
+                    .filter(other -> !other.equals(node.id))
+                    .forEach(other -> assertThat(delivered).contains(Map.entry("t/" + other, last)));
         }
     }
 

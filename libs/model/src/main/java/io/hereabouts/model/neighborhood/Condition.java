@@ -18,7 +18,8 @@ public sealed interface Condition {
      * @param pattern the DE-9IM pattern for {@link Relation#RELATE}, nine characters from {@code T F * 0 1 2};
      *     otherwise null
      */
-    record Related(Relation relation, double distance, @Nullable String pattern) implements Condition {
+    record Related(
+            Relation relation, double distance, @Nullable String pattern) implements Condition {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.related(this);

@@ -38,19 +38,17 @@ class GeofenceOracleTest {
 
     /** Returns a random location, often on the antimeridian, at a pole or on the border of an index cell. */
     private Location anywhere() {
-        double lon =
-                switch (random.nextInt(6)) {
-                    case 0 -> random.nextBoolean() ? 180 : -180;
-                    case 1 -> 45 * random.nextInt(-4, 5);
-                    default -> random.nextDouble(-180, 180);
-                };
-        double lat =
-                switch (random.nextInt(8)) {
-                    case 0 -> random.nextBoolean() ? 90 : -90;
-                    case 1 -> 89.9 + random.nextDouble(0.1);
-                    case 2 -> 0;
-                    default -> random.nextDouble(-90, 90);
-                };
+        double lon = switch (random.nextInt(6)) {
+            case 0 -> random.nextBoolean() ? 180 : -180;
+            case 1 -> 45 * random.nextInt(-4, 5);
+            default -> random.nextDouble(-180, 180);
+        };
+        double lat = switch (random.nextInt(8)) {
+            case 0 -> random.nextBoolean() ? 90 : -90;
+            case 1 -> 89.9 + random.nextDouble(0.1);
+            case 2 -> 0;
+            default -> random.nextDouble(-90, 90);
+        };
         return new Location(lon, lat);
     }
 

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param areaAsPoint the {@code geometry} of {@code location}, such as {@code item.geometry}, if it has turned an area
  *     into a point, and {@code geofence} has no {@code geometry}; otherwise null
  */
-public record Derivation(List<Derived> publications, List<Problem> problems, @Nullable String areaAsPoint) {
+public record Derivation(
+        List<Derived> publications,
+        List<Problem> problems,
+        @Nullable String areaAsPoint) {
 
     public Derivation(List<Derived> publications, List<Problem> problems) {
         this(publications, problems, null);
@@ -56,7 +59,12 @@ public record Derivation(List<Derived> publications, List<Problem> problems, @Nu
      * @param items how many items were left out for this reason, which are consecutive; 1 for the whole input
      * @param entity the entity of the item; null if it is unknown
      */
-    public record Problem(@Nullable Integer index, String key, String reason, int items, @Nullable EntityId entity) {
+    public record Problem(
+            @Nullable Integer index,
+            String key,
+            String reason,
+            int items,
+            @Nullable EntityId entity) {
         Problem(@Nullable Integer index, String key, String reason, int items) {
             this(index, key, reason, items, null);
         }

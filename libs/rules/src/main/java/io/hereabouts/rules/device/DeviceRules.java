@@ -63,8 +63,9 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
                             "topic", "never applies, because " + first + " matches the same topic names"));
         }
         Map<String, ConstraintParser.Valid> named = new HashMap<>();
-        document.objectsByName("subscriptions").forEach((name, written) -> subscription(name, written, parser)
-                .ifPresent(valid -> named.put(name, valid)));
+        document.objectsByName("subscriptions")
+                .forEach((name, written) ->
+                        subscription(name, written, parser).ifPresent(valid -> named.put(name, valid)));
         return new DeviceRules(rules, named);
     }
 

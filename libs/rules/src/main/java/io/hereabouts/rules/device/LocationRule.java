@@ -17,7 +17,10 @@ import org.locationtech.jts.geom.Point;
  *
  * @param when the condition that a message must satisfy for its position to be used; null if there is no condition
  */
-record LocationRule(@Nullable DeviceExpression when, Position position, @Nullable RuleValue accuracy) {
+record LocationRule(
+        @Nullable DeviceExpression when,
+        Position position,
+        @Nullable RuleValue accuracy) {
 
     private interface Position {
         Location of(Evaluation evaluation) throws MissingValueException;

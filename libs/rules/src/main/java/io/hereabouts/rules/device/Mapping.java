@@ -173,9 +173,10 @@ public final class Mapping {
         if (TimeRule.hasOptions(location)) {
             return TimeRule.read(location.require("time"), "time", scope);
         }
-        return TimeRule.read(location, "time", scope).map(own -> ofMessage
-                .map(other -> new TimeRule(own.value(), other.format(), other.zone()))
-                .orElse(own));
+        return TimeRule.read(location, "time", scope)
+                .map(own -> ofMessage
+                        .map(other -> new TimeRule(own.value(), other.format(), other.zone()))
+                        .orElse(own));
     }
 
     /** Parses the template. A geofence with placeholders can only be validated when it is published. */

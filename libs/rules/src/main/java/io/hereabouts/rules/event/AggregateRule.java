@@ -58,7 +58,11 @@ public record AggregateRule(
      *
      * @param weight the weight of a member in a mean; null if all members weigh the same
      */
-    public record Field(String name, Operation operation, StateNumber value, @Nullable StateNumber weight) {}
+    public record Field(
+            String name,
+            Operation operation,
+            StateNumber value,
+            @Nullable StateNumber weight) {}
 
     /**
      * Reads one entry of {@code aggregates}. Any problem is recorded in the entry.
@@ -84,8 +88,9 @@ public record AggregateRule(
             entry.problem("members", "expected '{id}' among the references, which stands for the place");
         }
         List<Field> fields = new ArrayList<>();
-        entry.limitSize("fields", MAX_FIELDS).objectsByName("fields").forEach((field, written) -> field(field, written)
-                .ifPresent(fields::add));
+        entry.limitSize("fields", MAX_FIELDS)
+                .objectsByName("fields")
+                .forEach((field, written) -> field(field, written).ifPresent(fields::add));
         var rule = new AggregateRule(
                 name,
                 places.orElse(null),

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param entities selects the entities to watch, whether or not they have published; null to watch every entity that
  *     has published on the topic filter
  */
-public record SilenceRule(String name, TopicFilter topic, long afterMillis, @Nullable NeighborhoodDescriptor entities) {
+public record SilenceRule(
+        String name,
+        TopicFilter topic,
+        long afterMillis,
+        @Nullable NeighborhoodDescriptor entities) {
 
     /** Reads one entry of {@code silence}. Returns empty if it has a problem, which is then recorded in the entry. */
     public static Optional<SilenceRule> read(String name, StrictObject entry, DescriptorParser parser) {

@@ -50,9 +50,12 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
                         || named.contains(guess.column())
                         || !guess.format().format().startsWith("epoch"))
                 .toList();
-        return candidates.stream().filter(FixTimeGuess::isRecent).findFirst().or(() -> candidates.stream()
-                .filter(guess -> !guess.age().isNegative())
-                .min(Comparator.comparing(FixTimeGuess::age)));
+        return candidates.stream()
+                .filter(FixTimeGuess::isRecent)
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(guess -> !guess.age().isNegative())
+                        .min(Comparator.comparing(FixTimeGuess::age)));
     }
 
     /** Prefers the time of the fix to the time at which a server has received it, which can be much later. */

@@ -22,8 +22,11 @@ public record ListRule(String format, String mapping) {
     }
 
     private static String mappingOf(ReadyRule ready) {
-        Stream<String> keys = ready.yaml().stripTrailing().stripIndent().lines().filter(line -> !line.strip()
-                .startsWith("topic:"));
+        Stream<String> keys = ready.yaml()
+                .stripTrailing()
+                .stripIndent()
+                .lines()
+                .filter(line -> !line.strip().startsWith("topic:"));
         return Stream.concat(ready.doubts().stream().map(doubt -> "# " + doubt), keys)
                 .collect(Collectors.joining("\n"));
     }

@@ -21,7 +21,11 @@ public record RulesStatus(List<Follower> processes, List<RuleProblem> problems, 
      * @param version the version in use; 0 for none
      * @param refusal the reason why the process has refused newer rules; null if it has refused none
      */
-    public record Follower(String kind, String name, long version, @Nullable String refusal) {
+    public record Follower(
+            String kind,
+            String name,
+            long version,
+            @Nullable String refusal) {
 
         @Override
         public String toString() {

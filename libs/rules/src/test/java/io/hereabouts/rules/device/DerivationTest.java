@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DerivationTest {
 
-    private static final String BIKES =
-            """
+    private static final String BIKES = """
             each: /bikes
             to: 'bikes/{item.id}'
             entity: 'bike/{item.id}'
@@ -58,8 +57,7 @@ class DerivationTest {
     @Test
     void shouldLeaveOutEndedItemsWithoutAProblemAndUnreadableOnesWithOne() throws Exception {
         Derivation derivation = derive(
-                "each: payload\nto: out\ngeofence: 'AROUND ({item.m})'\nexpires: item.end\ntime-zone: '+01:00'",
-                """
+                "each: payload\nto: out\ngeofence: 'AROUND ({item.m})'\nexpires: item.end\ntime-zone: '+01:00'", """
                 [{"m": 5, "end": "1970-01-01 01:01"}, {"m": 6, "end": "1970-01-01 01:00"}, {"m": 7, "end": null},
                  {"m": 8, "end": "soon"}, {"end": "1970-01-01 01:01"}]""");
 
@@ -85,9 +83,7 @@ class DerivationTest {
 
     @Test
     void shouldPublishEachItemInTheOrderOfTimesAndLeaveOutOnlyTheBadOnes() throws Exception {
-        Derivation derivation = derive(
-                BIKES,
-                """
+        Derivation derivation = derive(BIKES, """
                 {"base": 1700000000, "city": "Berlin", "bikes": [
                   {"id": "a", "lon": 13.5, "lat": 52.5, "t": 20, "range": 4100, "reserved": false},
                   {"lon": 13.4, "lat": 52.5, "t": 15},
@@ -123,8 +119,7 @@ class DerivationTest {
     void shouldSplit5000ItemsThatIndexOrSearchTheirList() throws Exception {
         String senml =
                 "[{\"bn\":\"box\",\"bt\":1700000000}" + ",{\"t\":5,\"id\":8944500102198304826}".repeat(5_000) + "]";
-        String keys =
-                """
+        String keys = """
                 each: payload
                 to: '{payload[0].bn}/{item.id}'
                 time: "payload[0].bt + item.t + (has(payload[1].t) ? 1 : 0)"
@@ -161,8 +156,7 @@ class DerivationTest {
 
     @Test
     void shouldLookUpAnObjectInAList() throws Exception {
-        String keys =
-                """
+        String keys = """
                 to: 'air/{id}'
                 fields:
                   pm10: "double(lookup(payload.values, 'type', 'P1').value)"
@@ -248,8 +242,7 @@ class DerivationTest {
             vehicle.getVehicleBuilder().setId("v" + i);
             vehicle.getPositionBuilder().setLongitude(13.4f).setLatitude(52.5f);
         }
-        String keys =
-                """
+        String keys = """
                 format: gtfs-realtime
                 each: /entity
                 to: 'buses/{item.vehicle.vehicle.id}'

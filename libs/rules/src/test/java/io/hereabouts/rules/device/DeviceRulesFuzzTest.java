@@ -26,8 +26,7 @@ class DeviceRulesFuzzTest {
     private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(2), 256L << 20);
     private static final int MAX_PAYLOAD = 1 << 20;
 
-    private static final String FILE =
-            """
+    private static final String FILE = """
             publish:
               - topic: "tele/{username}/{path...}/state"
                 entity: "bus/{path}/{/id}"

@@ -41,8 +41,7 @@ class DeviceRulesTest {
     }
 
     private static DeviceRules near(String reference) throws InvalidDocumentException {
-        String yaml =
-                """
+        String yaml = """
                 subscriptions:
                   near:
                     neighborhood:
@@ -183,11 +182,7 @@ class DeviceRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         payload.pos.split(',')[1] | payload.pos.split(',')[0] | {"pos": "48.1, 11.5"}
         text.split(';')[1].replace(',', '.') | text.split(';')[0].replace(',', '.') | 48,1;11,5
         payload.x / 1e7 | /y | {"x": 115000000, "y": 48.1}
@@ -200,11 +195,7 @@ class DeviceRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         payload.imei | {"imei": 356938035643809} | e/356938035643809
         payload.id.split(':')[1].lowerAscii() | {"id": "urn:AB"} | e/ab
         username + '-' + clientid + '-' + topic | 1 | e/ann-c1-t
@@ -221,11 +212,7 @@ class DeviceRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"pos": "48.1,11.5", "acc": 3000} | 'when' is false: payload.acc < 100
         {"pos": "48.1,11.5"} | payload.acc < 100 failed: key 'acc' is not present in map.
         offline | payload.acc < 100 failed: the payload is not JSON
@@ -243,11 +230,7 @@ class DeviceRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         time: "payload.d + payload.t", time-format: ddMMyyHHmmss | 2024-03-01T10:15:00Z
         time: "payload.d + payload.t", time-format: ddMMyyHHmmss, time-zone: Asia/Shanghai | 2024-03-01T02:15:00Z
         time: "timestamp('2000-01-01T00:00:00Z') + duration('1h')" | 2000-01-01T01:00:00Z
@@ -276,11 +259,7 @@ class DeviceRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         when: "payload.acc < < 1" | location.when: column 15
         when: text | location.when: column 1: expected type 'bool'
         accuracy: "text.split(',')" | expected a string, a number or a timestamp but found 'list'
@@ -303,8 +282,7 @@ class DeviceRulesTest {
 
     @Test
     void shouldReportEveryProblemWithItsLine() {
-        String yaml =
-                """
+        String yaml = """
                 publish:
                   - {topic: 'a/x{b}'}
                   - topic: 'a/{b}'

@@ -46,10 +46,7 @@ class GeofenceRuleTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             hole      | 0    | Polygon    | [[[1,1],[5,1],[5,5],[1,5],[1,1]],[[2,2],[4,2],[4,4],[2,2]]] | 2 3 | 3 2.5
             bow tie   | 0    | Polygon    | [[[1,1],[3,3],[3,1],[1,3],[1,1]]]           | 2.9 2        | 2 2.9
             collapsed | 1000 | Polygon    | [[[1,1],[2,1],[1,1],[1,1]]]                 | 1.5 1.009    | 1.5 1.0093
@@ -109,11 +106,7 @@ class GeofenceRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             5          | null                                                   | /area has no value
             5          | {'type': 'GeometryCollection', 'geometries': []}       | geometry is EMPTY
             5          | {'type': 'LineString', 'coordinates': [[1,1],[1,91]]}  | is outside lon -180..180

@@ -11,8 +11,7 @@ import java.util.Base64;
 /** A message type of proto3 with every kind of field, and messages of that type. */
 final class Protos {
 
-    private static final String FILE =
-            """
+    private static final String FILE = """
             name: 'report.proto' package: 'acme' syntax: 'proto3'
             enum_type {name: 'Door' value {name: 'CLOSED' number: 0} value {name: 'OPEN' number: 1}}
             message_type {

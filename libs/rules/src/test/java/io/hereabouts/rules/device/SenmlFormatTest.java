@@ -27,11 +27,7 @@ class SenmlFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     [{'n':'urn:dev:mac:02a1','u':'Cel','v':4}]                        | urn:dev:mac:02a1@0{temperature:4}
                     [{'n':'a:in','u':'Cel','v':4},{'n':'a:out','u':'Cel','v':9}]      | a@0{in:4,out:9}
                     [{'bn':'a:','bt':1.7000000001e9},{'n':'x','t':-1,'v':1},{'n':'x','v':2}] | a@1699999999.1{x:1} a@1700000000.1{x:2}
@@ -62,11 +58,7 @@ class SenmlFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {'e':[]}               | is not a list
                     [1]                    | not an object
                     [{'bver':11,'v':1}]    | a version above 10

@@ -92,11 +92,7 @@ class ReadyRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {'knots':null,'heading':null}
                     nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':null,'heading':null}
                     nmea/a | $GPGSV,3,1,11                                   |

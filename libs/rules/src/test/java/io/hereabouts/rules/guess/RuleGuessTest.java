@@ -38,8 +38,7 @@ class RuleGuessTest {
     private static final String RANDOM_CLIENT = "auto-1B2C3D4E-0000-0000-0000-000000000000";
     private static final String FIX = "{'lat':49.4,'lon':8.6}";
     private static final String LOCATION = "location: {lon: /lon, lat: /lat}}";
-    private static final String THINGS_STACK =
-            """
+    private static final String THINGS_STACK = """
             {'end_device_ids':{'device_id':'bike-3','application_ids':{'application_id':'bikes'}},
              'correlation_ids':['as:up:01'],'received_at':'2024-03-01T10:14:59.123456789Z',
              'uplink':{'f_port':1,'f_cnt':7,'decoded_payload':{'latitude':49.4,'longitude':8.6,'hdop':1.2},
@@ -214,11 +213,7 @@ class RuleGuessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {'pos':[8.6,49.4]}            | 49.4° N, 8.6° E
                     {'latlng':[49.4,8.6]}         | 49.4° N, 8.6° E
                     {'coordinates':[30.2,-97.7]}  | 30.2° N, 97.7° W
@@ -233,11 +228,7 @@ class RuleGuessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     'ts':1709288100.25                    | 2024-03-01T10:15:00.250Z |             |
                     'ts':'20240301101500'                 | 2024-03-01T10:15:00Z     |             |
                     'time':'2024-03-01 15:44:58'          | 2024-03-01T10:14:58Z     | estimated   |
@@ -293,11 +284,7 @@ class RuleGuessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     [{'id':'a','lat':49.4,'lon':8.6}]                                    | item/a    | 49.4° N, 8.6° E
                     {'id':'feed','result':{'cars':[{'in':{'car id':7},'pos':'49.4,8.6'}]}} | car/7   | 49.4° N, 8.6° E
                     {'type':'FeatureCollection','features':[{'id':1,'geometry':{'coordinates':[8.6,49.4]}}]} \

@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BodyTemplateTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String EVENT =
-            """
+    private static final String EVENT = """
             {"event": "enter", "entity": "van/7", "location": [13.4248, 52.4869], "initial": true, "replayed": false,
              "properties": {"name": "Tom & Jerry's <bar>"}, "payload": {"speed": 0, "driver": null}}""";
 

@@ -20,8 +20,7 @@ class EventWordingTest {
 
     private static final ObjectMapper YAML = new YAMLMapper();
     private static final String CARD = "https://console.example/#entity=";
-    private static final String RULES =
-            """
+    private static final String RULES = """
             alarms:
               warm: {raise: 'payload.temp > 8.0 && has(payload.door)', clear: 'payload.ack'}
               alarm: {raise: 'payload.engine.oil_level < 1'}
@@ -41,10 +40,7 @@ class EventWordingTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             event: enter, geofence: site/1 | Van 7 arrived at Bakery on TIME.
             event: enter, geofence: site/1, initial: true | Van 7 was first seen at Bakery on TIME.
             event: enter, geofence: truck/3, distance: 9 | Van 7 came near truck/3 on TIME.

@@ -29,8 +29,9 @@ final class PageUrls {
      * @throws FetchException if the link is invalid, or leads to another host
      */
     static URI resolve(URI page, String link) throws FetchException {
-        String escaped = UNESCAPED.matcher(link).replaceAll(found -> URLEncoder.encode(found.group(), UTF_8)
-                .replace("+", "%20"));
+        String escaped = UNESCAPED
+                .matcher(link)
+                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
         URI target;
         try {
             // Java follows RFC 2396, in which a link that is only a query loses the last segment of the path.

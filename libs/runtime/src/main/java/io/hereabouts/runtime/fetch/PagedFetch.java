@@ -32,7 +32,10 @@ public final class PagedFetch {
      * @param whyIncomplete null, unless the answer says that it lacks items, and these cannot be fetched
      */
     public record Answer(
-            int pages, Map<String, String> conditions, boolean mayBeTruncated, @Nullable String whyIncomplete) {}
+            int pages,
+            Map<String, String> conditions,
+            boolean mayBeTruncated,
+            @Nullable String whyIncomplete) {}
 
     private record Page(Response response, PageHints hints) {}
 

@@ -195,9 +195,10 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
 
     @Override
     public Optional<String> dead() {
-        return topic.dead().or(() -> running.values().stream()
-                .flatMap(part -> part.dead().stream())
-                .findFirst());
+        return topic.dead()
+                .or(() -> running.values().stream()
+                        .flatMap(part -> part.dead().stream())
+                        .findFirst());
     }
 
     @Override

@@ -227,8 +227,11 @@ public final class TransactionInspector implements AutoCloseable {
                         .map(partition -> new TopicPartition(topic.name(), partition.partition())))
                 .toList();
         List<PartitionProducer> producers = new ArrayList<>();
-        admin.describeProducers(partitions).all().get().forEach((partition, found) -> found.activeProducers()
-                .forEach(state -> producers.add(new PartitionProducer(partition, state))));
+        admin.describeProducers(partitions)
+                .all()
+                .get()
+                .forEach((partition, found) -> found.activeProducers()
+                        .forEach(state -> producers.add(new PartitionProducer(partition, state))));
         return producers;
     }
 

@@ -15,8 +15,9 @@ public final class Causes {
 
     /** Returns whether the failure or one of its causes has this type, and a message that contains the text. */
     public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type, String messagePart) {
-        return chain(failure).filter(type::isInstance).anyMatch(cause -> String.valueOf(cause.getMessage())
-                .contains(messagePart));
+        return chain(failure)
+                .filter(type::isInstance)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(messagePart));
     }
 
     /** Returns the innermost cause, or the failure itself if it has no cause. */

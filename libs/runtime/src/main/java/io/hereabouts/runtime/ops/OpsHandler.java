@@ -100,12 +100,11 @@ final class OpsHandler extends Handler.Abstract {
     public boolean handle(Request request, Response response, Callback callback) {
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
         String path = Objects.requireNonNullElse(request.getHttpURI().getDecodedPath(), "");
-        CompletableFuture<Answer> answer =
-                switch (method + " " + path) {
-                    case "GET /metrics" -> metrics.get(request.getContext());
-                    case "GET /health/ready" -> readiness.get(request.getContext());
-                    default -> CompletableFuture.completedFuture(answer(method, path, request));
-                };
+        CompletableFuture<Answer> answer = switch (method + " " + path) {
+            case "GET /metrics" -> metrics.get(request.getContext());
+            case "GET /health/ready" -> readiness.get(request.getContext());
+            default -> CompletableFuture.completedFuture(answer(method, path, request));
+        };
         var unused = answer.exceptionally(e -> failed(request, e)).thenAccept(ready -> send(ready, response, callback));
         return true;
     }

@@ -45,8 +45,9 @@ class ConsumerGroupsIT {
                         .isEqualTo(new Trackers(old.trackerGroup(), OptionalInt.of(1), 2, List.of()));
 
                 admin.deleteTopics(List.of(old.publications())).all().get();
-                await().ignoreExceptions().untilAsserted(() -> assertThat(groups.trackers(current))
-                        .isEqualTo(new Trackers(current.trackerGroup(), OptionalInt.empty(), 2, List.of())));
+                await().ignoreExceptions()
+                        .untilAsserted(() -> assertThat(groups.trackers(current))
+                                .isEqualTo(new Trackers(current.trackerGroup(), OptionalInt.empty(), 2, List.of())));
             }
         }
     }

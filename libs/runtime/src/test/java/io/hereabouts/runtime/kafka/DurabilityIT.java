@@ -97,8 +97,9 @@ class DurabilityIT {
     private static void assertWarnings(TestKafka kafka, int replication, String... beginnings) {
         KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
         await().untilAsserted(() -> assertThat(Durability.warnings(connection, catalogue(kafka, replication)))
-                .zipSatisfy(List.of(beginnings), (line, beginning) -> assertThat(line)
-                        .startsWith(beginning)));
+                .zipSatisfy(
+                        List.of(beginnings),
+                        (line, beginning) -> assertThat(line).startsWith(beginning)));
     }
 
     private static TopicCatalogue catalogue(TestKafka kafka, int replication) {

@@ -78,10 +78,11 @@ final class NotLeaderYet implements KafkaProxy.Interceptor {
             ProduceResponseData.TopicProduceResponse refused = new ProduceResponseData.TopicProduceResponse()
                     .setName(topic.name())
                     .setTopicId(topic.topicId());
-            topic.partitionData().forEach(partition -> refused.partitionResponses()
-                    .add(new ProduceResponseData.PartitionProduceResponse()
-                            .setIndex(partition.index())
-                            .setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code())));
+            topic.partitionData()
+                    .forEach(partition -> refused.partitionResponses()
+                            .add(new ProduceResponseData.PartitionProduceResponse()
+                                    .setIndex(partition.index())
+                                    .setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code())));
             refusal.responses().add(refused);
         }
         ByteBuffer head = bytes(

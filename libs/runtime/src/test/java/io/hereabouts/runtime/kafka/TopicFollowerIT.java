@@ -73,8 +73,9 @@ class TopicFollowerIT {
         };
         try (TopicFollower follower = new TopicFollower(reader, task, Duration.ofMillis(400))) {
             follower.start();
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(follower.notReady())
-                    .containsExactly("Thread test has made no progress for 1 s"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(follower.notReady())
+                            .containsExactly("Thread test has made no progress for 1 s"));
 
             unblocked.countDown();
             await().atMost(TIMEOUT).until(() -> follower.notReady().isEmpty());
@@ -162,8 +163,9 @@ class TopicFollowerIT {
         TopicReader reader = TopicReader.open(kafka.consumer("test")).assign(List.of(new TopicPartition(late, 0)));
         try (TopicFollower follower = follower(reader, Duration.ofSeconds(1))) {
             follower.start();
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(follower.notReady())
-                    .containsExactly("test cannot read Kafka topic " + late + ": no successful fetch for 1 s"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(follower.notReady())
+                            .containsExactly("test cannot read Kafka topic " + late + ": no successful fetch for 1 s"));
 
             // The Kafka topic is created without a probe record, so that fetches succeed but return nothing.
             try (Admin admin = Admin.create(kafka.base("test"))) {

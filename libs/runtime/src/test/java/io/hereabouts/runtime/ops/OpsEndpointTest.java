@@ -182,10 +182,13 @@ class OpsEndpointTest {
     void shouldServeRoutes() throws Exception {
         try (OpsEndpoint endpoint = OpsEndpoint.open(ANY_PORT, health)) {
             assertThat(get(endpoint, "/clients?id=a").statusCode()).isEqualTo(404);
-            endpoint.serve("GET", "/clients", List.of("id"), request -> Optional.ofNullable(
-                            request.parameters().get("id"))
-                    .filter("a/b&c"::equals)
-                    .orElseThrow(() -> new HttpStatusException(404, "none")));
+            endpoint.serve(
+                    "GET",
+                    "/clients",
+                    List.of("id"),
+                    request -> Optional.ofNullable(request.parameters().get("id"))
+                            .filter("a/b&c"::equals)
+                            .orElseThrow(() -> new HttpStatusException(404, "none")));
 
             HttpResponse<String> found = get(endpoint, "/clients?id=a%2Fb%26c");
 

@@ -36,9 +36,7 @@ class SettingsTest {
 
     @Test
     void shouldPreferCommandLineToEnvironmentToFile() throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("hereabouts.properties"),
-                """
+        Path file = Files.writeString(directory.resolve("hereabouts.properties"), """
                 hereabouts.mqtt.port=1
                 hereabouts.topics.partitions=2
                 hereabouts.topics.retention=7d

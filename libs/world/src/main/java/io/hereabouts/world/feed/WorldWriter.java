@@ -120,8 +120,10 @@ public final class WorldWriter implements AutoCloseable {
      */
     private void skipUsedVersions() {
         Map<TopicPartition, Long> ends = written.endOffsets();
-        written.consumer().beginningOffsets(ends.keySet()).forEach((partition, beginning) -> written.consumer()
-                .seek(partition, Math.max(beginning, requireNonNull(ends.get(partition)) - LAST_OFFSETS)));
+        written.consumer()
+                .beginningOffsets(ends.keySet())
+                .forEach((partition, beginning) -> written.consumer()
+                        .seek(partition, Math.max(beginning, requireNonNull(ends.get(partition)) - LAST_OFFSETS)));
         AtomicLong last = new AtomicLong();
         written.readToEnd(record -> {
             try {

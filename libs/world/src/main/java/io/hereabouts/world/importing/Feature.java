@@ -19,8 +19,11 @@ public sealed interface Feature {
      * @param repaired a description of the defect if the geometry was repaired, or else null
      * @param duplicate true if an earlier feature of the file had the same id; this entity replaces the earlier one
      */
-    record Entity(String position, PhysicalEntity entity, @Nullable String repaired, boolean duplicate)
-            implements Feature {}
+    record Entity(
+            String position,
+            PhysicalEntity entity,
+            @Nullable String repaired,
+            boolean duplicate) implements Feature {}
 
     /**
      * A feature that is rejected because it is invalid.

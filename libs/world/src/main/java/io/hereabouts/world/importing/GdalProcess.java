@@ -55,12 +55,11 @@ final class GdalProcess implements Closeable {
     }
 
     private static String dataset(Path file) {
-        String archive =
-                switch (extension(file)) {
-                    case "zip" -> "/vsizip/";
-                    case "gz" -> "/vsigzip/";
-                    default -> "";
-                };
+        String archive = switch (extension(file)) {
+            case "zip" -> "/vsizip/";
+            case "gz" -> "/vsigzip/";
+            default -> "";
+        };
         return archive + file.toAbsolutePath();
     }
 

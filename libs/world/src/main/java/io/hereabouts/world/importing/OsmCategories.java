@@ -164,12 +164,11 @@ public final class OsmCategories implements CategoryRule {
     private static @Nullable String variable(String variable, String key, String value, Map<String, String> tags) {
         int bar = variable.indexOf('|');
         String name = bar < 0 ? variable : variable.substring(0, bar);
-        String found =
-                switch (name) {
-                    case "key" -> key;
-                    case "value" -> value;
-                    default -> value(tags, name);
-                };
+        String found = switch (name) {
+            case "key" -> key;
+            case "value" -> value;
+            default -> value(tags, name);
+        };
         return !found.isEmpty() ? found : bar < 0 ? null : variable.substring(bar + 1);
     }
 

@@ -68,9 +68,10 @@ final class Snapshot implements WorldView<RuntimeException> {
 
     private static void noteRemoved(@Nullable PhysicalEntity old, Map<Category, Change> changed) {
         if (old != null) {
-            old.categories().forEach(c -> changed.computeIfAbsent(c, x -> new Change())
-                    .removed
-                    .add(old));
+            old.categories()
+                    .forEach(c -> changed.computeIfAbsent(c, x -> new Change())
+                            .removed
+                            .add(old));
         }
     }
 

@@ -51,7 +51,8 @@ final class PostgisView implements WorldView<SQLException> {
      * @param json the properties; null if they exceed the query's size limit
      */
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
-    private record Row(EntityId id, byte @Nullable [] wkb, @Nullable String json) {}
+    private record Row(
+            EntityId id, byte @Nullable [] wkb, @Nullable String json) {}
 
     private interface RowSink {
         void accept(Row row) throws UnresolvableException;

@@ -55,16 +55,14 @@ public final class PostgisWorld implements WorldModel {
      * The subquery is materialized so that it uses the index. A plain EXISTS would scan the table up to the first
      * match.
      */
-    private static final String CATEGORIES_IF_ANY_IS_UNKNOWN =
-            """
+    private static final String CATEGORIES_IF_ANY_IS_UNKNOWN = """
             SELECT ARRAY(SELECT DISTINCT unnest(categories) FROM (SELECT DISTINCT categories FROM hereabouts.entity) e)
             FROM unnest(?::text[]) AS asked(category)
             WHERE (WITH e AS MATERIALIZED (SELECT FROM hereabouts.entity WHERE selectors @> ARRAY[asked.category])
                    SELECT true FROM e LIMIT 1) IS NULL
             LIMIT 1""";
 
-    private static final String CATEGORIES_WITHOUT_GEOMETRY =
-            """
+    private static final String CATEGORIES_WITHOUT_GEOMETRY = """
             SELECT ARRAY(SELECT category FROM unnest(?::text[]) AS asked(category)
             WHERE (WITH e AS MATERIALIZED (SELECT geom FROM hereabouts.entity WHERE selectors @> ARRAY[asked.category])
                    SELECT true FROM e WHERE NOT ST_IsEmpty(geom) LIMIT 1) IS NULL)""";

@@ -29,8 +29,7 @@ import org.locationtech.jts.geom.Coordinate;
 /** Tests reading files through GDAL. GDAL must be installed, and also writes the test files. */
 final class GdalFileIT {
 
-    private static final String STOPS =
-            """
+    private static final String STOPS = """
             {"type": "FeatureCollection", "features": [
               {"type": "Feature", "properties": {"name": "Straße"},
                "geometry": {"type": "Point", "coordinates": [13.412345678, 52.5]}},
@@ -87,9 +86,7 @@ final class GdalFileIT {
 
     @Test
     void shouldReadJsonThatIsNotGeoJson() throws Exception {
-        Path esri = Files.writeString(
-                directory.resolve("query.json"),
-                """
+        Path esri = Files.writeString(directory.resolve("query.json"), """
                 {"geometryType": "esriGeometryPoint", "spatialReference": {"wkid": 4326},
                  "fields": [{"name": "name", "type": "esriFieldTypeString"}],
                  "features": [{"attributes": {"name": "a"}, "geometry": {"x": 1, "y": 2}}]}""");
@@ -111,8 +108,7 @@ final class GdalFileIT {
         Path file = written("a.gpkg", "-nln all");
         written("a.gpkg", "-update -nln one -limit 1");
         written("a.gpkg", "-update -nln styles -nlt NONE");
-        String manifest =
-                """
+        String manifest = """
                 {"files": [{"file": "a.gpkg", "layer": "%s", "category": {"constant": "k"}}]}""";
 
         assertThatIOException()

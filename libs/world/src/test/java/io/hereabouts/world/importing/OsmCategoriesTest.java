@@ -61,8 +61,7 @@ final class OsmCategoriesTest {
 
     @Test
     void shouldTakeTheFirstRuleThatFitsForEachTag() {
-        OsmCategories own = OsmCategories.parse(
-                """
+        OsmCategories own = OsmCategories.parse("""
                 {"rules": [
                   {"keys": ["highway"], "values": ["service"], "category": []},
                   {"keys": ["highway"], "on": ["line"], "category": ["way/{value}", "way/lanes/{lanes}"]},

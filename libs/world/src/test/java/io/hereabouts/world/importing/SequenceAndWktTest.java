@@ -28,8 +28,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadAFeatureALine() throws Exception {
-        ReadFile read = read(
-                """
+        ReadFile read = read("""
                 \uFEFF{"type":"Feature","id":"a","properties":{"is":"k"},"geometry":{"type":"Point","coordinates":[1,2]}}
 
                 {"type":"Feature","id":"cut","properties":{"is":"k"},"geome
@@ -48,8 +47,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldRejectAFeatureOrGeometryInAReferenceSystemThatNeedsGdal() throws Exception {
-        String feature =
-                """
+        String feature = """
                 {"type":"Feature","id":"%s",%s"properties":{"is":"k"},"geometry":{%s"type":"Point","coordinates":[1,2]}}
                 """;
         String crs = "\"crs\":{\"type\":\"name\",\"properties\":{\"name\":\"EPSG:%d\"}},";
@@ -65,16 +63,14 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadTextSequences() throws Exception {
-        ReadFile read = read(
-                """
+        ReadFile read = read("""
                 ^{
                   "type": "Feature", "id": "a",
                   "properties": {"is": "k"}, "geometry": {"type": "Point", "coordinates": [1, 2]}
                 }
                 ^{"type": "Feature", "id": "cut", "prop
                 ^{"type": "Feature", "id": "b", "properties": {"is": "k"}, "geometry": {"type": "Point", "coordinates": [3, 4]}}
-                """
-                        .replace('^', '\u001e'));
+                """.replace('^', '\u001e'));
         assertThat(read.ids()).containsExactly("a", "b");
         assertThat(read.bad()).singleElement().satisfies(bad -> {
             assertThat(bad.position()).isEqualTo("feature 2 (line 5)");
@@ -84,8 +80,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadPrettyPrintedFeatures() throws Exception {
-        String feature =
-                """
+        String feature = """
                 {"type": "Feature",
                   "id": "%s",
                   "properties": {"is": "k"},
@@ -102,8 +97,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadOnAfterAFirstLineThatBreaksOff() throws Exception {
-        ReadFile read = read(
-                """
+        ReadFile read = read("""
                 {"type":"Feature","id":"cut","geometry":
                 {"type":"Feature","id":"a","properties":{"is":"k"},"geometry":{"type":"Point","coordinates":[1,2]}}
                 """);
@@ -144,9 +138,7 @@ final class SequenceAndWktTest {
 
     @Test
     void shouldReadWktFromCsv() throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("zones.csv"),
-                """
+        Path file = Files.writeString(directory.resolve("zones.csv"), """
                 name;shape
                 a;POLYGON ((0 0, 2 0, 2 2, 0 0))
                 b;SRID=4326;POINT Z (1 2 3)
@@ -183,18 +175,13 @@ final class SequenceAndWktTest {
     void shouldTakeMovingEntitiesWithoutGeometryButNotWithABadOne() throws Exception {
         Files.writeString(directory.resolve("plain.csv"), "id,line\na,7\n");
         Files.writeString(directory.resolve("mixed.csv"), "id,at\nb,\nc,POINT (1 2)\nbad,POINT (\n");
-        Files.writeString(
-                directory.resolve("fleet.geojsonl"),
-                """
+        Files.writeString(directory.resolve("fleet.geojsonl"), """
     {"type":"Feature","properties":{"id":"d"},"geometry":null}
     """);
         String rules = "\"moving\": true, \"id\": {\"property\": \"id\"}, \"category\": {\"constant\": \"bus\"}";
-        List<WorldFile> files = WorldManifest.parse(
-                """
+        List<WorldFile> files = WorldManifest.parse("""
     {"files": [{"file": "plain.csv", %1$s}, {"file": "mixed.csv", "csv": {"wkt": "at"}, %1$s},
-               {"file": "fleet.geojsonl", %1$s}]}"""
-                        .formatted(rules),
-                directory);
+               {"file": "fleet.geojsonl", %1$s}]}""".formatted(rules), directory);
 
         assertThat(ReadFile.of(files.get(0)).entity("a").hasGeometry()).isFalse();
         ReadFile mixed = ReadFile.of(files.get(1));

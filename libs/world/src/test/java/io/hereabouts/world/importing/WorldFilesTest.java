@@ -33,10 +33,7 @@ final class WorldFilesTest {
 
     @Test
     void shouldReadGoodFeaturesAndNameBadOnes() throws Exception {
-        List<Feature> features = read(
-                geoJson(
-                        FEATURE_ID,
-                        """
+        List<Feature> features = read(geoJson(FEATURE_ID, """
                 {"type":"FeatureCollection","name":"town","features":[
                 {"type":"Feature","id":7,"properties":null,"geometry":{"type":"Point","coordinates":[13.4,52.5,34.0,1]}},
                 {"type":"Feature","id":"self","properties":{},"geometry":
@@ -115,8 +112,7 @@ final class WorldFilesTest {
     void shouldWriteNumbersWithoutAnExponent() throws Exception {
         ImportRules rules =
                 new ImportRules(IdRule.ofFeature(), CategoryRule.ofProperty("kind", "zone"), DuplicateIds.REFUSE);
-        String members =
-                """
+        String members = """
                 "id": 12345678.0, "properties": {"kind": 5.0, "small": 0.0001, "list": [1e7, 2], "beyond": 1e999}""";
 
         PhysicalEntity entity =
@@ -154,8 +150,7 @@ final class WorldFilesTest {
     @Test
     void shouldReadCsvAsPublishersWriteIt() throws Exception {
         Path file = directory.resolve("detectors.csv");
-        String text =
-                """
+        String text = """
                 name;straße;länge;breite
                 d1;"Allee; Nord";13,4;52,5
                 d1;zweite Zeile;13,5;52,6
@@ -197,8 +192,7 @@ final class WorldFilesTest {
 
     @Test
     void shouldRefuseAValueThatSpansLines() throws Exception {
-        List<Feature> features = csv(
-                """
+        List<Feature> features = csv("""
                 id,name,lon,lat
                 a,Gate,13.40,52.5
 
@@ -272,16 +266,14 @@ final class WorldFilesTest {
 
     @Test
     void shouldReadManifest() {
-        List<WorldFile> files = WorldManifest.parse(
-                """
+        List<WorldFile> files = WorldManifest.parse("""
                 {"files": [
                   {"file": "a.geojson.gz", "category": {"osm": true}},
                   {"file": "b.csv", "csv": {"lon": "x", "lat": "y", "separator": ";", "decimalComma": true,
                    "encoding": "iso-8859-1", "multiline": true},
                    "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
                    "category": {"property": "c", "under": "u"}}]}
-                """,
-                directory);
+                """, directory);
         assertThat(((GeoJsonFile) files.get(0)).file()).isEqualTo(directory.resolve("a.geojson.gz"));
         CsvFile csv = (CsvFile) files.get(1);
         assertThat(csv.layout())
@@ -315,8 +307,7 @@ final class WorldFilesTest {
     @Test
     void shouldNumberEachFileOfAManifestUnderItsOwnPrefix() throws Exception {
         geoJson(FEATURE_ID, collection(feature("\"id\":null") + "," + feature("\"id\":1")));
-        String entry =
-                """
+        String entry = """
                 {"file": "town.geojson", "id": {"number": true, "prefix": "p/"}, "category": {"constant": "k"}}""";
 
         List<WorldFile> files = WorldManifest.parse("{\"files\": [" + entry + "]}", directory);

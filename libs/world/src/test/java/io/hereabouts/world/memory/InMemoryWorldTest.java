@@ -67,10 +67,7 @@ final class InMemoryWorldTest extends WorldModelContract {
         }
         world.apply(entities.build());
 
-        Resolution resolution = world.resolve(
-                new DescriptorParser(DescriptorLimits.DEFAULT)
-                        .parse(
-                                """
+        Resolution resolution = world.resolve(new DescriptorParser(DescriptorLimits.DEFAULT).parse("""
                 {"stages": [{"references": ["zone0"], "categories": ["kiosk"]},
                             {"from": [0], "categories": ["zone"], "match": "all"}], "select": [1]}"""));
 

@@ -157,9 +157,11 @@ final class ConcurrentWritersIT extends PostgisWorldFixture {
             connection.setAutoCommit(false);
             statement.execute("DELETE FROM hereabouts.entity WHERE id = 'nothing'");
             Future<Long> second = threads.submit(() -> world.apply(ChangeSet.upsert(List.of(entity("a", 1)))));
-            Awaitility.await().atMost(LONG).until(() -> database.sql("SELECT count(*) FROM pg_stat_activity"
-                            + " WHERE datname = current_database() AND wait_event_type = 'Lock'")
-                    .equals("1"));
+            Awaitility.await()
+                    .atMost(LONG)
+                    .until(() -> database.sql("SELECT count(*) FROM pg_stat_activity"
+                                    + " WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                            .equals("1"));
             assertThat(world.awaitChanges(0, SHORT)).as("readers do not wait").isEmpty();
             connection.commit();
 

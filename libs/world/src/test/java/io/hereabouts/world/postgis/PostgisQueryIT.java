@@ -31,8 +31,7 @@ final class PostgisQueryIT {
 
     @BeforeAll
     void makeTables() {
-        database.sql(
-                """
+        database.sql("""
                 CREATE TABLE street (gid bigint, "Kind" text, shape geometry(LineString, 25833));
                 INSERT INTO street VALUES
                     (1, 'road/minor', ST_Transform('SRID=4326;LINESTRING (13.4 52.5, 13.41 52.51)'::geometry, 25833)),

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("real-data")
 final class RealCityIT {
 
-    private static final String DETECTORS_AT_MAIN_ROADS =
-            """
+    private static final String DETECTORS_AT_MAIN_ROADS = """
             SELECT DISTINCT d.id
             FROM hereabouts.entity d, hereabouts.entity s, hereabouts.entity z
             WHERE z.id IN ('district/08', 'district/01', 'district/02')
@@ -28,8 +27,7 @@ final class RealCityIT {
               AND 'detector' = ANY (d.categories)
               AND ST_DWithin(d.geom::geography, s.geom::geography, 100)
             """;
-    private static final String DETECTORS_AROUND_NEUKOELLN =
-            """
+    private static final String DETECTORS_AROUND_NEUKOELLN = """
             SELECT DISTINCT d.id
             FROM hereabouts.entity d, hereabouts.entity z, hereabouts.entity n
             WHERE n.id = 'district/08'

@@ -79,37 +79,28 @@ final class RealDescriptorsIT {
     @Test
     void shouldHaveBordersThatDoNotMatch() throws Exception {
         RealWorlds berlin = Objects.requireNonNull(worlds);
-        assertThat(
-                        berlin.bySql(
-                                """
+        assertThat(berlin.bySql("""
                         SELECT count(*) || ' areas, ' || count(*) FILTER (WHERE EXISTS (
                           SELECT 1 FROM hereabouts.entity district
                           WHERE 'zone/district' = ANY (district.categories)
                             AND ST_Area(ST_Intersection(area.geom, district.geom)) > 0.99 * ST_Area(area.geom)))
                         FROM hereabouts.entity area
                         WHERE 'zone/planning' = ANY (area.categories)
-                        """))
-                .containsExactly(EntityId.of("447 areas, 447"));
-        assertThat(
-                        berlin.bySql(
-                                """
+                        """)).containsExactly(EntityId.of("447 areas, 447"));
+        assertThat(berlin.bySql("""
                         SELECT count(*) || ' pairs, ' || count(*) FILTER (WHERE ST_Touches(a.geom, b.geom))
                         FROM hereabouts.entity a, hereabouts.entity b
                         WHERE 'zone/planning' = ANY (a.categories) AND 'zone/planning' = ANY (b.categories) AND a.id < b.id
                           AND a.geom && ST_Expand(b.geom, 0.0001)
                           AND ST_DWithin(a.geom::geography, b.geom::geography, 2)
-                        """))
-                .containsExactly(EntityId.of("1321 pairs, 1319"));
-        assertThat(
-                        berlin.bySql(
-                                """
+                        """)).containsExactly(EntityId.of("1321 pairs, 1319"));
+        assertThat(berlin.bySql("""
                         SELECT DISTINCT detector.id
                         FROM hereabouts.entity detector JOIN hereabouts.entity street
                           ON ST_Intersects(street.geom, detector.geom)
                         WHERE 'detector' = ANY (detector.categories)
                           AND EXISTS (SELECT 1 FROM unnest(street.categories) c WHERE c LIKE 'road/%')
-                        """))
-                .isEmpty();
+                        """)).isEmpty();
     }
 
     private static String resource(String name) throws IOException {

@@ -14,9 +14,7 @@ final class WkbTest {
     @ParameterizedTest
     @ValueSource(ints = {ByteOrderValues.BIG_ENDIAN, ByteOrderValues.LITTLE_ENDIAN})
     void shouldReadEveryTypeAsJtsWritesIt(int byteOrder) throws Exception {
-        Geometry all = new WKTReader()
-                .read(
-                        """
+        Geometry all = new WKTReader().read("""
                 GEOMETRYCOLLECTION (POINT (13.4 52.5), LINESTRING (0 1, 2 3), MULTIPOINT (1 2, 3 4),
                   POLYGON ((0 0, 9 0, 9 9, 0 0), (5 1, 6 1, 6 2, 5 1), (7 1, 8 1, 8 2, 7 1)),
                   MULTILINESTRING ((0 1, 2 3), (4 5, 6 7)), GEOMETRYCOLLECTION (POINT (-180 -90)),

@@ -22,7 +22,11 @@ interface Device extends AutoCloseable {
      *     connection.
      * @param will the will to send with the CONNECT, or null
      */
-    record Session(String topicFilter, String neighborhood, int expirySeconds, @Nullable Message will) {}
+    record Session(
+            String topicFilter,
+            String neighborhood,
+            int expirySeconds,
+            @Nullable Message will) {}
 
     /**
      * Connects, subscribes at QoS 1, and waits for the SUBACK.

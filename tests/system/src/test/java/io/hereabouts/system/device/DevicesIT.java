@@ -100,10 +100,7 @@ class DevicesIT {
         edgeKey = EdgeKeystore.make(directory);
         near = DescriptorParser.onOneLine(CITY.oneStageDescriptor());
         inside = near().first();
-        Path file = Files.writeString(
-                directory.resolve("security.yaml"),
-                issuer.jwtSection()
-                        + """
+        Path file = Files.writeString(directory.resolve("security.yaml"), issuer.jwtSection() + """
                         roles:
                           device:
                             publish: [{topics: 'devices/#', about: {categories: [detector]}}]
@@ -221,8 +218,9 @@ class DevicesIT {
             published.add(entity);
         }
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(members.stream().flatMap(m -> m.received().stream()))
-                .containsExactlyInAnyOrderElementsOf(published));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(members.stream().flatMap(m -> m.received().stream()))
+                        .containsExactlyInAnyOrderElementsOf(published));
     }
 
     /** This test uses Paho, because Paho exposes Subscription Identifiers. */

@@ -57,8 +57,7 @@ public final class TokenIssuer implements AutoCloseable {
                   audience: %s
                   algorithms: [RS256]
                   jwks-url: http://127.0.0.1:%d/keys
-                """
-                .formatted(NAME, AUDIENCE, server.getAddress().getPort());
+                """.formatted(NAME, AUDIENCE, server.getAddress().getPort());
     }
 
     /** Returns a token for this user and role that is valid for some minutes. */

@@ -17,8 +17,7 @@ public final class RealCity {
      * A descriptor that selects the detectors within 100 m of the primary and secondary roads that intersect Neukölln,
      * Mitte or Friedrichshain-Kreuzberg.
      */
-    public static final String DETECTORS_AT_MAIN_ROADS =
-            """
+    public static final String DETECTORS_AT_MAIN_ROADS = """
             {"stages": [
                {"references": ["district/08", "district/01", "district/02"],
                 "categories": ["road/major/primary", "road/minor/secondary"],
@@ -30,8 +29,7 @@ public final class RealCity {
             """;
 
     /** A descriptor that selects the detectors in the districts that touch Neukölln. */
-    public static final String DETECTORS_AROUND_NEUKOELLN =
-            """
+    public static final String DETECTORS_AROUND_NEUKOELLN = """
             {"stages": [
                {"references": ["district/08"],
                 "categories": ["zone/district"],

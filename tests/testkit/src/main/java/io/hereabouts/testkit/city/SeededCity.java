@@ -62,8 +62,7 @@ public record SeededCity(long seed, int size, List<PhysicalEntity> entities) {
         return """
                 {"stages": [
                   {"references": ["%s"], "categories": ["detector"], "where": {"relation": "coveredBy"}}
-                ]}"""
-                .formatted(centralZone());
+                ]}""".formatted(centralZone());
     }
 
     /**
@@ -76,8 +75,7 @@ public record SeededCity(long seed, int size, List<PhysicalEntity> entities) {
                   {"references": ["%s"], "categories": ["road/major"], "where": {"relation": "crosses"}},
                   {"from": [0], "categories": ["detector"], "where": {"relation": "dwithin", "distance": 40}}
                 ],
-                "select": [1]}"""
-                .formatted(centralZone());
+                "select": [1]}""".formatted(centralZone());
     }
 
     /**
@@ -92,7 +90,6 @@ public record SeededCity(long seed, int size, List<PhysicalEntity> entities) {
                    "where": {"and": [
                      {"or": [{"relation": "touches"}, {"relation": "dwithin", "distance": 400}]},
                      {"not": {"relation": "coveredBy"}}]}}
-                ]}"""
-                .formatted(centralZone());
+                ]}""".formatted(centralZone());
     }
 }

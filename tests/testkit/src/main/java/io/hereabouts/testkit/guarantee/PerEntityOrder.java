@@ -58,5 +58,9 @@ public final class PerEntityOrder implements Guarantee {
 
     private record Position(long number, Published publication) {}
 
-    private record Stream(String client, String publisher, int qos, @Nullable String entity) {}
+    private record Stream(
+            String client,
+            String publisher,
+            int qos,
+            @Nullable String entity) {}
 }

@@ -59,17 +59,15 @@ public final class RawPacket {
      * @param version the Protocol Version of the connection: 3, 4 or 5
      */
     public String summary(int version) {
-        String details =
-                switch (type()) {
-                    case "CONNACK" -> reasonCode(1);
-                    case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> reasonCode(2);
-                    case "DISCONNECT" -> reasonCode(0);
-                    case "SUBACK", "UNSUBACK" ->
-                        HexFormat.ofDelimiter(" ").withUpperCase().formatHex(payload(version));
-                    case "PUBLISH" ->
-                        new String(body, 2, twoBytes(0), UTF_8) + " " + new String(payload(version), UTF_8);
-                    default -> "";
-                };
+        String details = switch (type()) {
+            case "CONNACK" -> reasonCode(1);
+            case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> reasonCode(2);
+            case "DISCONNECT" -> reasonCode(0);
+            case "SUBACK", "UNSUBACK" ->
+                HexFormat.ofDelimiter(" ").withUpperCase().formatHex(payload(version));
+            case "PUBLISH" -> new String(body, 2, twoBytes(0), UTF_8) + " " + new String(payload(version), UTF_8);
+            default -> "";
+        };
         return (type() + " " + details).strip();
     }
 
@@ -123,13 +121,12 @@ public final class RawPacket {
     }
 
     private DataInputStream fromProperties() {
-        int start =
-                switch (type()) {
-                    case "DISCONNECT" -> 1;
-                    case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> 3;
-                    case "PUBLISH" -> 2 + twoBytes(0) + ((header & 0x06) == 0 ? 0 : 2);
-                    default -> 2;
-                };
+        int start = switch (type()) {
+            case "DISCONNECT" -> 1;
+            case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> 3;
+            case "PUBLISH" -> 2 + twoBytes(0) + ((header & 0x06) == 0 ? 0 : 2);
+            default -> 2;
+        };
         return stream(Arrays.copyOfRange(body, Math.min(start, body.length), body.length));
     }
 

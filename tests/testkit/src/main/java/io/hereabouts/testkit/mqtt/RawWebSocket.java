@@ -49,8 +49,7 @@ public final class RawWebSocket implements Closeable {
      * the response, or as much of them as arrives before the connection ends.
      */
     public String handshake(String path, String subprotocols) throws IOException {
-        String request =
-                """
+        String request = """
                 GET %s HTTP/1.1
                 Host: localhost
                 Upgrade: websocket
@@ -59,8 +58,7 @@ public final class RawWebSocket implements Closeable {
                 Sec-WebSocket-Version: 13
                 Sec-WebSocket-Protocol: %s
 
-                """
-                        .formatted(path, subprotocols);
+                """.formatted(path, subprotocols);
         socket.getOutputStream().write(request.replace("\n", "\r\n").getBytes(US_ASCII));
         StringBuilder response = new StringBuilder();
         while (response.indexOf("\r\n\r\n") < 0) {

@@ -18,8 +18,7 @@ public final class HaProxy implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 20;
 
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             global
                 fd-hard-limit 20000
             defaults
@@ -42,15 +41,13 @@ public final class HaProxy implements AutoCloseable {
                 http-request return status 200 content-type text/plain lf-string %%[nbsrv(backends)]
             """;
 
-    private static final String ROUND_ROBIN =
-            """
+    private static final String ROUND_ROBIN = """
             tcp-request connection set-src ipv4(%s)
             balance roundrobin
             default-server inter 200ms rise 1 fall 1
             """;
 
-    static final String AS_SHIPPED =
-            """
+    static final String AS_SHIPPED = """
             acl is_mqtt req.payload(0,1) -m bin 10
             acl is_complete req.payload(0,0),mqtt_is_valid
             tcp-request inspect-delay 3s

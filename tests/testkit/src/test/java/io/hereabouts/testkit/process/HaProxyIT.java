@@ -110,8 +110,9 @@ class HaProxyIT {
             await().untilAsserted(() -> assertThatThrownBy(
                             () -> new Socket(InetAddress.getLoopbackAddress(), third.getLocalPort()).close())
                     .isInstanceOf(ConnectException.class));
-            assertThat(backendsOf(haproxy, plain)).zipSatisfy(byId, (now, before) -> assertThat(now)
-                    .isIn(before == 2 ? List.of(0, 1) : List.of(before)));
+            assertThat(backendsOf(haproxy, plain))
+                    .zipSatisfy(
+                            byId, (now, before) -> assertThat(now).isIn(before == 2 ? List.of(0, 1) : List.of(before)));
         }
     }
 

@@ -86,11 +86,14 @@ record FeatureSample(List<RawFeature> features) {
      * features.
      */
     boolean isOsm() {
-        return mostly(features, feature -> OSM_ID.matcher(String.valueOf(feature.id()))
-                        .matches())
-                && mostly(features, feature -> !CategoryRule.osmTags()
-                        .apply(feature.properties(), Shape.POINT)
-                        .isEmpty());
+        return mostly(
+                        features,
+                        feature -> OSM_ID.matcher(String.valueOf(feature.id())).matches())
+                && mostly(
+                        features,
+                        feature -> !CategoryRule.osmTags()
+                                .apply(feature.properties(), Shape.POINT)
+                                .isEmpty());
     }
 
     /**

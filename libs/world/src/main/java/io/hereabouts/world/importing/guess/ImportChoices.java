@@ -104,12 +104,11 @@ public record ImportChoices(Map<ImportOption, String> values) {
      * @throws IllegalArgumentException if the category or the rule for ids is invalid
      */
     public ImportRules rules() {
-        DuplicateIds duplicates =
-                switch (values.getOrDefault(DUPLICATE_IDS, "last")) {
-                    case "first" -> DuplicateIds.FIRST_WINS;
-                    case "refuse" -> DuplicateIds.REFUSE;
-                    default -> DuplicateIds.LAST_WINS;
-                };
+        DuplicateIds duplicates = switch (values.getOrDefault(DUPLICATE_IDS, "last")) {
+            case "first" -> DuplicateIds.FIRST_WINS;
+            case "refuse" -> DuplicateIds.REFUSE;
+            default -> DuplicateIds.LAST_WINS;
+        };
         IdRule ids = new IdRule(values.get(ID), text(ID_PREFIX), hasAny(NUMBER_IDS));
         return new ImportRules(ids, categories(), duplicates, hasAny(REPAIR), hasAny(MOVING), values.get(NAME), false);
     }

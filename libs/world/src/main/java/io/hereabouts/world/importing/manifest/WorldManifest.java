@@ -110,12 +110,11 @@ public final class WorldManifest {
         CategoryRule category = entry.object("category")
                 .flatMap(rule -> category(rule, directory))
                 .orElse(CategoryRule.osmTags());
-        DuplicateIds duplicates =
-                switch (entry.oneOf("duplicateIds", "last", "first", "refuse")) {
-                    case "first" -> DuplicateIds.FIRST_WINS;
-                    case "refuse" -> DuplicateIds.REFUSE;
-                    default -> DuplicateIds.LAST_WINS;
-                };
+        DuplicateIds duplicates = switch (entry.oneOf("duplicateIds", "last", "first", "refuse")) {
+            case "first" -> DuplicateIds.FIRST_WINS;
+            case "refuse" -> DuplicateIds.REFUSE;
+            default -> DuplicateIds.LAST_WINS;
+        };
         entry.refuseUnknownKeys();
         if (path == null || (csv == null && entry.has("csv"))) {
             return Optional.empty();

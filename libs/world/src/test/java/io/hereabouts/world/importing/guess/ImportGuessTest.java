@@ -82,8 +82,7 @@ class ImportGuessTest {
 
     @Test
     void shouldReadWhatAGermanSpreadsheetWrites() throws IOException {
-        String text =
-                """
+        String text = """
                 MQ_ID;DET_ID15;Straße;LÄNGE (WGS84);BREITE (WGS84);;\r
                 A;TE1;Allee, Süd;13,19;52,43;;\r
                 A;TE2;Weg;13,2;52,5;;\r

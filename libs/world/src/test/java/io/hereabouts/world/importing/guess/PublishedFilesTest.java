@@ -214,12 +214,10 @@ class PublishedFilesTest {
         zip("feed.zip", "", Map.of("stops.txt", STOPS));
         write("docks.json", "[{\"key\":\"a\",\"street\":\"High\",\"x\":1,\"y\":2}]");
 
-        var files = WorldManifest.parse(
-                """
+        var files = WorldManifest.parse("""
                 {"files": [{"file": "feed.zip"},
                   {"file": "docks.json", "csv": {"lon": "x", "lat": "y"}, "id": {"property": "key"}, "name": "street",
-                   "category": {"constant": "dock"}}]}""",
-                directory);
+                   "category": {"constant": "dock"}}]}""", directory);
 
         assertThat(files.get(0).idPrefixes()).containsExactly("stop/", "shape/");
         assertThat(ReadFile.of(files.get(0)).text("stop/7")).isEqualTo("[stop] POINT (1 2)");

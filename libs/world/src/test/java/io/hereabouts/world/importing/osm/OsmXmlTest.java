@@ -23,8 +23,7 @@ final class OsmXmlTest {
 
     @Test
     void shouldReadByTheRulesOfPbf() throws Exception {
-        ReadFile read = read(
-                """
+        ReadFile read = read("""
                 <?xml version="1.0" encoding="UTF-8"?>
                 <!-- as from the API, JOSM and Overpass -->
                 <osm version="0.6">
