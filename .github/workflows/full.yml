@@ -26,17 +26,14 @@ jobs:
       LANG: C.UTF-8
     steps:
       # UpgradeIT builds the previous release from the history. Without git, the checkout would have only the files.
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git libatomic1 procps
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - run: ./verify full ${{ matrix.part }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-full-${{ matrix.part }}
           path: |

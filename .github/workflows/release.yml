@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Compare the tag with the POM, the chart and the changelog
         run: |
           version=${GITHUB_REF_NAME#v}
@@ -58,7 +58,7 @@ jobs:
     env:
       ARCH: ${{ matrix.arch }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Build the image and start it as the chart does
@@ -71,7 +71,7 @@ jobs:
           docker run --rm --read-only --tmpfs /tmp --cap-drop ALL --env HEREABOUTS_JAVA_OPTS=-XX:AOTMode=on \
             "hereabouts:$ARCH" --version | grep -Fx "hereabouts $version"
           docker save --output "$RUNNER_TEMP/$ARCH.tar" "hereabouts:$ARCH"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: image-${{ matrix.arch }}
           path: ${{ runner.temp }}/${{ matrix.arch }}.tar
@@ -87,15 +87,12 @@ jobs:
       id-token: write
       packages: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - uses: azure/setup-helm@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: image-*
           merge-multiple: true

@@ -17,13 +17,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - run: mvn -B -Prelease -DskipTests -pl cli -am package
       - uses: anchore/scan-action@v7
         with:
@@ -45,7 +42,7 @@ jobs:
       SERVICE: ${{ matrix.service }}
       COMPOSE_PROFILES: monitoring
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: build

@@ -14,16 +14,10 @@ jobs:
   core:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 21, 25]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B verify
 
@@ -31,10 +25,6 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     # As root on Debian, ./verify installs what the tests need.
     container:
       image: debian:bookworm
@@ -43,17 +33,15 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends maven python3 procps
+      # Node.js needs libatomic1.
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl libatomic1 procps python3
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
-          name: logs-java-${{ matrix.java }}
+          name: logs-verify
           path: |
             target/verify
             */target/*-reports
@@ -63,11 +51,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 75
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       - run: ./verify docker
       - run: sudo apt-get update && sudo apt-get install -y mosquitto
@@ -77,17 +63,15 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: 17
           cache: maven
       # With micromamba, ./verify installs Helm and the Kubernetes control plane. PostGIS runs in a container.
       - uses: mamba-org/setup-micromamba@v2
       - run: ./verify helm
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-helm
           path: |

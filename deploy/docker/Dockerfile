@@ -1,7 +1,7 @@
 # Builds the image of the hereabouts command, which runs the demo, 'up' and every kind of server. BuildKit is not
 # required.
 
-FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-17-noble AS poms
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.10-eclipse-temurin-25-noble AS poms
 # Compose builds any image that is missing, and would give this build of the checkout the name of the published image.
 ARG PUBLISHED_IMAGE=""
 RUN [ -z "$PUBLISHED_IMAGE" ] || { echo "HEREABOUTS_IMAGE is set, so Compose does not build $PUBLISHED_IMAGE;" \
@@ -10,8 +10,8 @@ WORKDIR /src
 COPY . .
 RUN find . ! -type d ! -name pom.xml -delete && find . -type d -empty -delete
 
-# The jars are the same for every platform and for every Java since 17, so Maven never runs in an emulator.
-FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-17-noble AS build
+# The jars are the same for every platform, so Maven never runs in an emulator.
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.10-eclipse-temurin-25-noble AS build
 # A build without sources downloads the dependencies. Docker reuses this layer until a POM changes.
 COPY --from=poms /src /poms
 RUN cd /poms && mkdir -p schemas/src/main/avro && mvn -B -T 2 -Dquick -Dassembly.skipAssembly -pl cli -am package

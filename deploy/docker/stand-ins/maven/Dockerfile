@@ -1,7 +1,6 @@
-# A stand-in for maven:3.9-eclipse-temurin-17-noble (see deploy/docker/try): Debian's Maven with a copy of this
-# machine's local Maven repository.
-FROM debian:bookworm-slim
-RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven \
-    && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man
+# A stand-in for maven:3.10-eclipse-temurin-25-noble (see deploy/docker/try): copies of this machine's Maven and of its
+# local repository. The stand-in for the base image contains a whole JDK.
+FROM eclipse-temurin:25-jre-noble
+COPY maven /usr/share/maven
 COPY repository /root/.m2/repository
+ENV PATH=/usr/share/maven/bin:$PATH

@@ -14,9 +14,9 @@ class VerifyScriptIT {
 
     @ParameterizedTest
     @CsvSource({
-        "linux-gnu, debian, apt-get install .* npm .* gdal-bin .* chromium-driver",
-        "linux-gnu, ubuntu, apt-get install .* gdal-bin .* chromium-chromedriver.*nodejs.org",
-        "darwin24, none, brew install node .* gdal .*npx .* chromedriver@stable"
+        "linux-gnu, debian, apt-get install .* gdal-bin .* chromium-driver",
+        "linux-gnu, ubuntu, apt-get install .* gdal-bin .* chromium-chromedriver",
+        "darwin24, none, brew install .* gdal .*npx .* chromedriver@stable"
     })
     void shouldSayHowToInstallTheMissingPrograms(String os, String distribution, String advice, @TempDir Path home)
             throws Exception {
@@ -28,7 +28,7 @@ class VerifyScriptIT {
 
         try (ShellCommand run = new ShellCommand("OSTYPE=" + os + " bash verify", home, environment)) {
             assertThat(run.awaitExit()).isOne();
-            assertThat(run.output()).containsPattern("(?s)" + advice).doesNotContain("maven", "jdk");
+            assertThat(run.output()).containsPattern("(?s)" + advice).contains("Install Node.js 26").doesNotContain("Maven", "JDK");
         }
     }
 }

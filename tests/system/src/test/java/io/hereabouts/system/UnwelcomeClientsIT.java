@@ -60,12 +60,7 @@ class UnwelcomeClientsIT {
         settings.putAll(Map.of("mqtt.listeners", "tcp,tls", "mqtt.port", mqtt, "mqtt.tls.port", tls));
         settings.putAll(Map.of("http.port", http, "console.port", console));
         settings.put("mqtt.tls.extra-cipher-suites", "AES128-SHA,TLS_RSA_WITH_AES_256_CBC_SHA256");
-        // Java 25 has the first of these entries. Older versions understand only the second.
-        Path disabled = Files.writeString(
-                directory.resolve("java.security"),
-                "jdk.tls.disabledAlgorithms=TLS_RSA_*, TLS_RSA_WITH_AES_128_CBC_SHA");
         up = Launcher.command("up")
-                .options(List.of("-Djava.security.properties=" + disabled))
                 .settings(settings)
                 .quiet()
                 .wrapper(List.of("bash", "-c", "ulimit -n " + FILE_DESCRIPTORS + " && exec \"$@\"", "bash"))
