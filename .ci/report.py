@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 MODULE = re.compile(r"Building Hereabouts: (\S+)")
 TEST_CLASS = re.compile(r"Tests run: ([1-9]\d*),.*Time elapsed: ([\d.,]+) s(.*) -- in io\.hereabouts\.(\S+)")
-FRAMEWORK_FRAME = re.compile(r"\s+at (java\.base|org\.junit|org\.awaitility|org\.assertj|org\.apache\.maven)")
+FRAMEWORK_FRAME = re.compile(r"\s+at (java\.base|org\.(junit|awaitility|assertj|apache\.maven)|(.*\()?node:)")
 BUILD_ERROR = re.compile(r"\.java:\[|Failed to execute|There was a timeout|Crashed|has not finished")
 MAX_TRACE_LINES = 30
 MAX_OUTPUT_LINES = 30
@@ -54,8 +54,8 @@ def show_failures(report, failures):
     for case, failure in failures:
         print(f"\nFAILED {case.get('classname')} {case.get('name')}")
         text = failure.text or failure.get("message") or ""
-        # After this line, Node.js only repeats the message.
-        trace = text.split("code: 'ERR_TEST_FAILURE'")[0].splitlines()
+        # Node.js wraps the error of a test in another error. Only the cause has the stack trace of the test.
+        trace = re.sub(r"(?s)^.*?code: 'ERR_TEST_FAILURE'.*?cause: ", "", text).splitlines()
         show([line for line in trace if not FRAMEWORK_FRAME.match(line)][:MAX_TRACE_LINES])
     output = report.with_name(report.stem[len("TEST-"):] + "-output.txt")
     if output.exists() and output.stat().st_size:
@@ -65,7 +65,8 @@ def show_failures(report, failures):
 
 def summary(case, failure):
     """Returns one line with the name of a failed test, the line of the test at which it failed, and the message."""
-    name = case.get("classname").rpartition(".")[2]
+    # Node.js gives the name of the suite, such as "api.js", where Maven gives a class with its package.
+    name = re.sub(r"^io\.hereabouts\.(\w+\.)*", "", case.get("classname"))
     line = re.search(rf"\({re.escape(name)}\.java(:\d+)\)", failure.text or "")
     message = " ".join((failure.get("message") or "").split())
     return f"{name}{line[1] if line else ''} {case.get('name')}: {message}"

@@ -12,9 +12,12 @@ updates:
       # These versions can leave hanging transactions (KAFKA-20734). TransactionMarkersIT tests any later version.
       - dependency-name: "org.apache.kafka:*"
         versions: ["[4.3.0,4.4.0]"]
+      # These libraries must have the versions for which Kafka was compiled.
+      - dependency-name: org.rocksdb:rocksdbjni
+      - dependency-name: org.scala-lang:scala-library
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule:
       interval: weekly
 
@@ -60,13 +63,6 @@ updates:
       # These packages supply only types, and must have the versions of the WebJars in pom.xml.
       - dependency-name: ol
       - dependency-name: uplot
-      # Newer major versions do not run on Debian 12's Node.js 18.
-      - dependency-name: eslint
-        update-types: ["version-update:semver-major"]
-      - dependency-name: "@eslint/js"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: jsdom
-        update-types: ["version-update:semver-major"]
       # openapi-typescript needs TypeScript 5.
       - dependency-name: typescript
         update-types: ["version-update:semver-major"]

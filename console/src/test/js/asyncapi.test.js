@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import specs from '@asyncapi/specs';
 import Ajv from 'ajv';
+import addFormats from 'ajv-formats';
 import { load } from 'js-yaml';
 
 const read = (path) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8');
@@ -13,7 +14,9 @@ describe('the AsyncAPI document', () => {
     const document = load(read('docs/reference/asyncapi.yaml'));
 
     it('should conform to the specification', () => {
-        const validate = new Ajv({ logger: false }).compile(specs.schemasWithoutId[document.asyncapi]);
+        // Ajv's strict mode rejects AsyncAPI's schema, which has keywords without effect, such as "additionalItems".
+        const ajv = addFormats(new Ajv({ strict: false }));
+        const validate = ajv.compile(specs.schemasWithoutId[document.asyncapi]);
         validate(document);
         assert.deepEqual(validate.errors, null);
     });

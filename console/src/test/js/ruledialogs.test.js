@@ -63,8 +63,8 @@ for (const [editor, edit] of Object.entries(EDITORS))
 
         it('should not offer to discard what is being saved', async (test) => {
             const server = serve(test);
-            let answer;
-            server.delay = new Promise((resolve) => (answer = resolve));
+            const { promise, resolve: answer } = Promise.withResolvers();
+            server.delay = promise;
             await edit();
 
             buttonOf('Save').click();

@@ -5,12 +5,10 @@ import { JSDOM } from 'jsdom';
 const { window } = new JSDOM('', { url: 'http://console.example/#view=live&topic=linked&live=1' });
 
 for (const name of ['document', 'history', 'location', 'HTMLElement', 'Node', 'Text']) globalThis[name] = window[name];
-globalThis.addEventListener = window.addEventListener.bind(window);
+for (const name of ['addEventListener', 'removeEventListener', 'getComputedStyle', 'matchMedia'])
+    globalThis[name] = window[name].bind(window);
 
-// jsdom has no modal dialogs and no media queries.
-globalThis.removeEventListener = window.removeEventListener.bind(window);
-globalThis.getComputedStyle = window.getComputedStyle.bind(window);
-globalThis.matchMedia = () => ({ matches: false });
+// jsdom has no modal dialogs.
 Object.assign(window.HTMLDialogElement.prototype, {
     showModal() {},
     close() {
