@@ -97,7 +97,7 @@ public final class Hereabouts {
     public static void run(CommandLine commands, String[] args) {
         OutOfMemoryExit.watchUncaughtExceptions();
         // Exiting needs a thread of its own, because the shutdown hooks wait for the thread that has died.
-        var unused = CriticalThreads.firstDeath()
+        var _ = CriticalThreads.firstDeath()
                 .thenAcceptAsync(Hereabouts::stop, task -> new Thread(task, "hereabouts-exit").start());
         GarbageCollectionWatchdog.start(GarbageCollectionWatchdog.LIMIT);
         // The output is always UTF-8. Without a locale, as in a cron job, Java would print '?' for non-ASCII

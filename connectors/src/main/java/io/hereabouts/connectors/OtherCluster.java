@@ -77,7 +77,7 @@ public record OtherCluster(
     /** Replaces the errors of {@link KafkaConnection}, which name the settings of Hereabouts. */
     private static KafkaConnection connection(String servers, Map<String, String> settings) {
         try {
-            var unused = KafkaConnection.to(servers);
+            var _ = KafkaConnection.to(servers);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "bootstrap.servers is missing or invalid, expected host:port, several separated by commas");

@@ -109,7 +109,7 @@ final class JournalLog implements DeliveryLog {
                     long bytes = rows.parsed.stream()
                             .mapToLong(each -> each.relayed().getPublication().remaining())
                             .sum();
-                    var unused = eventLoops
+                    var _ = eventLoops
                             .afterBatch(bytes)
                             .thenRun(() -> thread.execute(() -> {
                                 fed = rows.next;
@@ -194,9 +194,7 @@ final class JournalLog implements DeliveryLog {
                 rows.stream()
                         .flatMap(row -> ParsedRow.of(row, config.names()).stream())
                         .toList(),
-                rows.isEmpty()
-                        ? Math.max(offset, store.end())
-                        : rows.get(rows.size() - 1).offset() + 1);
+                rows.isEmpty() ? Math.max(offset, store.end()) : rows.getLast().offset() + 1);
     }
 
     @Override

@@ -69,7 +69,7 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, Pub
         });
         backpressure.addToBuffer(bytes, synced);
         backpressure.addToBacklog(0, bytes).ifPresent(receipt -> {
-            var unused = log.whenDispatched().thenRun(() -> backpressure.passed(receipt));
+            var _ = log.whenDispatched().thenRun(() -> backpressure.passed(receipt));
         });
         return synced;
     }

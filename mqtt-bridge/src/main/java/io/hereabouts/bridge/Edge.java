@@ -177,7 +177,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 dispatcher,
                 retained,
                 sessionTopic);
-        var unused = broker.sessions().vacated().thenRun(member::vacate);
+        var _ = broker.sessions().vacated().thenRun(member::vacate);
         var fieldEdges = Optional.of(new FieldEdges(
                 lifecycle,
                 config,

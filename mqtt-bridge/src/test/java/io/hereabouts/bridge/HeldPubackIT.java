@@ -42,10 +42,10 @@ class HeldPubackIT {
             MqttTestClient stays = withWill(edge, "stays");
             answering.set(false);
             for (MqttTestClient client : List.of(leaves, leavesAnEntity, wantsItsWill, stays)) {
-                var unused = client.async().publish(MqttPackets.message("t", QOS_1, "waits for Kafka"));
+                var _ = client.async().publish(MqttPackets.message("t", QOS_1, "waits for Kafka"));
             }
 
-            var unused = List.of(
+            var _ = List.of(
                     leaves.async().disconnectWith().sessionExpiryInterval(0).send(),
                     leavesAnEntity.async().disconnect(),
                     wantsItsWill

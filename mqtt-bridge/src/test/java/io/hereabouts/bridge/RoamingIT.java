@@ -275,7 +275,7 @@ class RoamingIT {
             int partition = Partitions.partitionOf(EntityId.of("x"), stack.topics.partitions());
             for (int i = 1; i <= 200_000; i++) {
                 byte[] value = i % 200 == 0 ? publication("offline", i / 200 - 1) : publication("noise", i);
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(stack.topics.publications(), partition, new byte[] {'x'}, value));
             }
             await().atMost(Duration.ofMinutes(3)).until(() -> awake.received().size() == 1_000);

@@ -261,7 +261,7 @@ public final class ScriptedPipeline implements AutoCloseable {
             byEdge.forEach((edge, handles) -> deliver(edge, entity, record, owner, record.offset(), handles));
         }
         Receipt.of(record.headers()).ifPresent(receipt -> {
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     topics.deliveries(receipt.edge()), 0, Keys.probe(), (byte[]) null, List.of(receipt.toHeader())));
         });
     }

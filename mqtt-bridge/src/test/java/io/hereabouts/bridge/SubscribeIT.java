@@ -232,7 +232,7 @@ class SubscribeIT {
     void shouldExecuteWhatAClientSendsWithoutWaitingForItsSuback() {
         pipeline.sendApplied = false;
         MqttTestClient client = stack.persistentClient(edge.port(), "c").startSession(60);
-        var unused = client.subscribeAsync(topic, 1);
+        var _ = client.subscribeAsync(topic, 1);
         await().until(() -> !pipeline.interests().isEmpty());
         var acknowledged = client.publishAsync(topic, 1, "own");
         await().until(() -> pipeline.requests.size() >= 3);
@@ -341,7 +341,7 @@ class SubscribeIT {
         pipeline.sendApplied = false;
         var mqtt3 = Mqtt3Client.builder().serverPort(impatient.port()).buildBlocking();
         mqtt3.connect();
-        var unused = mqtt3.toAsync().subscribeWith().topicFilter(topic).send();
+        var _ = mqtt3.toAsync().subscribeWith().topicFilter(topic).send();
 
         Mqtt5SubAck suback = refused(() -> stack.client(impatient, "c").subscribe(topic, QOS_1));
 
@@ -396,7 +396,7 @@ class SubscribeIT {
                 c -> c.publishAsync(MqttPackets.message(topic, QOS_1, "x", "k", "a\nb")));
         for (var send : malformed) {
             MqttTestClient refused = stack.client(edge, "refused");
-            var unused = send.apply(refused);
+            var _ = send.apply(refused);
             assertThat(refused.awaitDisconnect().getReasonCode()).isEqualTo(Mqtt5DisconnectReasonCode.MALFORMED_PACKET);
         }
     }

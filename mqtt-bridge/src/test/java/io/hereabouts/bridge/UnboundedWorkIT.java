@@ -240,12 +240,12 @@ class UnboundedWorkIT {
                 .map(each -> Mqtt5Subscription.builder().topicFilter(each).build());
         try (MqttTestClient first = secured.connected("first", "works");
                 MqttTestClient second = secured.connected("second", "works")) {
-            var unusedUnsuback = first.async()
+            var _ = first.async()
                     .unsubscribeWith()
                     .addTopicFilters(topicFilters)
                     .userProperties(ids)
                     .send();
-            var unusedSuback = second.async()
+            var _ = second.async()
                     .subscribeWith()
                     .addSubscriptions(subscriptions)
                     .userProperties(ids)

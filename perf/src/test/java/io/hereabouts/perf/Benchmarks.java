@@ -46,6 +46,6 @@ public final class Benchmarks {
                 .setErr(lines)
                 .parseArgs(arguments)
                 .asCommandLineList();
-        return path.get(path.size() - 1).<Benchmark>getCommand().run();
+        return path.getLast().<Benchmark>getCommand().run();
     }
 }

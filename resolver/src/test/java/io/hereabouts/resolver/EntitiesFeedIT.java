@@ -171,7 +171,7 @@ class EntitiesFeedIT {
 
                 List<Long> seen = new ArrayList<>();
                 while (seen.size() < swaps) {
-                    long since = seen.isEmpty() ? begin : seen.get(seen.size() - 1);
+                    long since = seen.isEmpty() ? begin : seen.getLast();
                     for (WorldChange change : world.awaitChanges(since, Duration.ofSeconds(30))) {
                         seen.add(change.version());
                     }

@@ -167,7 +167,7 @@ class ResolverIT extends ResolverFixture {
 
     private Barrier lastBarrier() throws UndecodableException {
         List<ConsumerRecord<byte[], byte[]>> records = filters();
-        return Framing.decode(records.get(records.size() - 1).value(), Barrier.class);
+        return Framing.decode(records.getLast().value(), Barrier.class);
     }
 
     @Test
@@ -298,7 +298,7 @@ class ResolverIT extends ResolverFixture {
                     new ProducerRecord<>(topics.interests(), right, Keys.interest(interest), nonsense),
                     new ProducerRecord<>(topics.interests(), right, nonsense, nonsense),
                     new ProducerRecord<>(topics.interests(), (right + 1) % 12, Keys.interest(interest), nonsense))) {
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
         }
         edge.answer(edge.join(ZONE_55, "other"));

@@ -114,7 +114,7 @@ public final class TestEdge implements AutoCloseable {
 
     private void write(Interest interest, byte @Nullable [] value) {
         int partition = Partitions.partitionOf(interest.neighborhood(), INTEREST_PARTITIONS);
-        var unused = producer.send(new ProducerRecord<>(topics.interests(), partition, Keys.interest(interest), value));
+        var _ = producer.send(new ProducerRecord<>(topics.interests(), partition, Keys.interest(interest), value));
     }
 
     private void read() {

@@ -61,7 +61,7 @@ final class GroupOffsetInitializer {
                     throw e;
                 }
                 LOG.info("Group {} has members; retrying until its offsets are set", config.group());
-                Thread.sleep(Duration.ofMillis(200).toMillis());
+                Thread.sleep(Duration.ofMillis(200));
             }
         }
     }

@@ -39,7 +39,7 @@ final class StreamsSettings {
         long session = config.sessionTimeout().toMillis();
         consumer(s, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, (int) session);
         // A router learns of a rebalance only through a heartbeat, so this interval adds to the failover time.
-        consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, (int) Math.max(100, Math.min(500, session / 4)));
+        consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, Math.clamp(session / 4, 100, 500));
         consumer(s, ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         // The consumer returns all fetched records of one partition before those of the next. With a backlog, for
         // example after a failover, a partition waits for this many bytes of every other partition.

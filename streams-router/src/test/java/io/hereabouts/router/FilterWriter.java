@@ -140,14 +140,14 @@ final class FilterWriter implements AutoCloseable {
     private void tombstone(int partition, byte[] key) {
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topics.filters(), partition, key, null);
         record.headers().add("epoch", bytes(epoch)).add("version", bytes(version));
-        var unused = producer.send(record);
+        var _ = producer.send(record);
     }
 
     /**
      * Writes a record without waiting. The acknowledgement of a later record in the partition covers this record too.
      */
     private void write(int partition, byte[] key, byte[] value) {
-        var unused = send(partition, key, value);
+        var _ = send(partition, key, value);
     }
 
     private static long offset(Future<RecordMetadata> ack) throws Exception {

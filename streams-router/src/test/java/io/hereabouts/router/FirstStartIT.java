@@ -101,7 +101,7 @@ class FirstStartIT {
             }
             resolver.flush();
             for (int i = 0; i < PUBLICATIONS; i++) {
-                var unused = publisher.publish("entity-" + i, "t/" + i % 7, "p" + i);
+                var _ = publisher.publish("entity-" + i, "t/" + i % 7, "p" + i);
             }
             publisher.flush();
         }

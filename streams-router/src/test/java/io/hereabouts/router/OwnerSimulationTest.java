@@ -194,7 +194,7 @@ class OwnerSimulationTest {
         }
 
         private Task current() {
-            return tasks.get(tasks.size() - 1);
+            return tasks.getLast();
         }
 
         /** Returns the current task or, with probability {@code stale}, one of its two predecessors. */

@@ -145,7 +145,7 @@ final class RandomWorkload implements AutoCloseable {
      */
     void publishSome() {
         if (!places.isEmpty()) {
-            places.get(places.size() - 1).entities.forEach(this::publish);
+            places.getLast().entities.forEach(this::publish);
             for (int i = 0; i < 6; i++) {
                 Place place = places.get(random.nextInt(places.size()));
                 publish(new ArrayList<>(place.entities).get(random.nextInt(place.entities.size())));
@@ -165,7 +165,7 @@ final class RandomWorkload implements AutoCloseable {
         may.addAll(lingering.getOrDefault(entity, Set.of()));
         String payload = "p" + published++;
         expected.put(payload, new Expected(entity, must, may));
-        var unused = publisher.publish(entity, "t/" + random.nextInt(20), payload);
+        var _ = publisher.publish(entity, "t/" + random.nextInt(20), payload);
     }
 
     /**

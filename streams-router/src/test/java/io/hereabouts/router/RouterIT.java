@@ -201,7 +201,7 @@ class RouterIT {
             // Now every second publication is about the entity that is in all neighborhoods.
             int more = 400;
             for (int n = 0; n < more; n++) {
-                var unused = publisher.publish(n % 2 == 0 ? "hot" : "other-" + n, "a", String.valueOf(n));
+                var _ = publisher.publish(n % 2 == 0 ? "hot" : "other-" + n, "a", String.valueOf(n));
             }
             e1.await("all of them", SOON, () -> e1.log().received().size() == 2 + more);
             List<String> ofHot = e1.log().received().values().stream()

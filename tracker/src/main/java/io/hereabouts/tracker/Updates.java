@@ -54,7 +54,7 @@ final class Updates {
             // The publication is applied without its location and its alarms, because the entity did publish, and must
             // not be reported with the event "silent".
             track = load(report, stored);
-            var unused = track.apply(report.withoutFixAndAlarms(), clock.latest());
+            var _ = track.apply(report.withoutFixAndAlarms(), clock.latest());
             tracks.save(entity, stored, track);
             return deadLetters.write(record, TOO_COMPLEX, e.getMessage());
         }

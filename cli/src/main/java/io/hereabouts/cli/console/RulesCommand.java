@@ -95,7 +95,7 @@ public final class RulesCommand {
                 throws InputException, InvalidSettingsException, FailedException, InterruptedException {
             HttpResponse<String> response = console.exchange("GET", PATH + query, "", Map.of());
             if (response.statusCode() != 200) {
-                var unused = console.answer(response);
+                var _ = console.answer(response);
             }
             return response;
         }

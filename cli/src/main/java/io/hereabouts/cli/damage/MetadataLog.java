@@ -87,7 +87,7 @@ final class MetadataLog {
     static boolean isIntactSnapshot(Path file) throws IOException {
         List<Boolean> isControl = new ArrayList<>();
         SegmentFile.Scan scan = unbounded(file, 0).scan(batch -> isControl.add(batch.isControlBatch()));
-        boolean hasFooter = isControl.size() > 1 && isControl.get(isControl.size() - 1);
+        boolean hasFooter = isControl.size() > 1 && isControl.getLast();
         return scan.gaps().isEmpty() && !scan.hasDamagedTail() && hasFooter;
     }
 
@@ -95,7 +95,7 @@ final class MetadataLog {
         for (int i = oldestFirst.size() - 1; i >= 0; i--) {
             SegmentFile snapshot = unbounded(oldestFirst.get(i), 0);
             if (isIntactSnapshot(snapshot.file())) {
-                var unused = snapshot.scan(this::apply);
+                var _ = snapshot.scan(this::apply);
                 nextOffset = SegmentFile.offsetInName(snapshot.file());
                 return;
             }

@@ -112,7 +112,7 @@ final class DemoBuses {
         print.accept("subscribed " + SUBSCRIBER + ": buses on vehicles/# that enter or exit " + fence);
         publisher.connect().join();
         roadworks.start(print);
-        var unused = timer.scheduleAtFixedRate(this::drive, 0, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleAtFixedRate(this::drive, 0, 1, TimeUnit.SECONDS);
     }
 
     private void drive() {

@@ -66,7 +66,7 @@ final class DemoRoadworks {
         }
         clients.forEach((bus, client) -> {
             if (second < bus.reports) {
-                var unused = client.publishWith()
+                var _ = client.publishWith()
                         .topic("hereabouts/location")
                         .payload(bus.reportAt(second).location().toString().getBytes(StandardCharsets.UTF_8))
                         .send();
@@ -102,7 +102,7 @@ final class DemoRoadworks {
                         .build())
                 .build();
         // The report puts the roadworks on the map, which does not show a message that has a geofence.
-        var unused = CompletableFuture.allOf(publisher.publish(report), publisher.publish(warning));
+        var _ = CompletableFuture.allOf(publisher.publish(report), publisher.publish(warning));
     }
 
     /** Returns whether the bus has received a message about roadworks in the last seconds. */

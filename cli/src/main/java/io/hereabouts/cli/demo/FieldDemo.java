@@ -98,7 +98,7 @@ public final class FieldDemo {
                     + bus.status().journal().backlog() + " publications wait in its journal");
             radio.restore();
             publish(publishers, duration.dividedBy(3), end);
-            var unused = arrivals.tryAcquire(
+            var _ = arrivals.tryAcquire(
                     published.size() * publishers.size() * received.size(), IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             return report(publishers.keySet());
         }

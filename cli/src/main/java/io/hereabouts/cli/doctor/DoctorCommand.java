@@ -69,7 +69,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             : settings.mqtt().port());
         }
         // Building a client validates the MQTT options, so that a wrong option fails before any check runs.
-        var unused = mqtt.client();
+        var _ = mqtt.client();
         List<Check> checks = examine(settings);
         return findings.report(checks, checks, checks.stream().noneMatch(check -> check.state() == Check.State.FAILED));
     }

@@ -81,7 +81,7 @@ public final class Component implements AutoCloseable {
      */
     private Component(List<String> checks, StackSettings settings, Consumer<String> waits, Parts parts)
             throws StartException, InterruptedException {
-        this.name = checks.get(checks.size() - 1);
+        this.name = checks.getLast();
         this.settings = settings;
         this.waits = waits;
         this.health = new ProcessHealth(checks);
@@ -207,7 +207,7 @@ public final class Component implements AutoCloseable {
                 Edge edge = services.edge(metrics);
                 edge.serve(endpoint);
                 mqttPorts = edge.ports();
-                var unused = edge.end().thenAccept(end::complete);
+                var _ = edge.end().thenAccept(end::complete);
             }
         }
         dependencies.addAll(services.dependencies());
@@ -240,7 +240,7 @@ public final class Component implements AutoCloseable {
         }
         summary = Optional.of(connector.summary());
         dependencies.addAll(connector.dependencies());
-        var unused = connector.end().thenAccept(end::complete);
+        var _ = connector.end().thenAccept(end::complete);
     }
 
     /**
@@ -252,7 +252,7 @@ public final class Component implements AutoCloseable {
         health.watch(name, edge);
         edge.serve(endpoint);
         mqttPorts = edge.ports();
-        var unused = edge.end().thenAccept(end::complete);
+        var _ = edge.end().thenAccept(end::complete);
     }
 
     /**

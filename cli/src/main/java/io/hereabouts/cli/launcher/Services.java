@@ -118,7 +118,7 @@ final class Services {
      */
     static void awaitRunning(Tracker tracker, Duration silence, Consumer<String> waits) throws InterruptedException {
         if (!Readiness.await(tracker, silence, reason -> {}).isEmpty()) {
-            var unused = Readiness.await(tracker, ChronoUnit.FOREVER.getDuration(), waits);
+            var _ = Readiness.await(tracker, ChronoUnit.FOREVER.getDuration(), waits);
         }
     }
 

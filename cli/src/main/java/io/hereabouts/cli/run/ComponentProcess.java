@@ -56,7 +56,7 @@ public final class ComponentProcess {
             PrintWriter out = spec.commandLine().getOut();
             out.println(ready(name, component, settings));
             out.flush();
-            var unused = component.end().thenAccept(end::complete);
+            var _ = component.end().thenAccept(end::complete);
             String reason = end.get();
             if (!reason.isEmpty()) {
                 throw new FailedException(reason);

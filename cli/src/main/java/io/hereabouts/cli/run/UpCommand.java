@@ -74,7 +74,7 @@ public final class UpCommand implements Callable<Integer> {
                     + endpoint.port() + ", data in " + settings.data().toAbsolutePath());
             out.println("console: " + console);
             out.flush();
-            var unused = stack.end().thenAccept(end::complete);
+            var _ = stack.end().thenAccept(end::complete);
             String failure = end.get();
             drops(endpoint.metrics()).forEach(out::println);
             if (!failure.isEmpty()) {

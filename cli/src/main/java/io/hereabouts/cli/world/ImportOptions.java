@@ -263,7 +263,7 @@ final class ImportOptions {
                         + String.join(", ", guess.columns()) + ".");
             }
             err.println(guess.nameColumn()
-                            .filter(unused -> name == null)
+                            .filter(_ -> name == null)
                             .map(column -> "Names come from " + column + " (--name). ")
                             .orElse("")
                     + "To override a guess, give that option yourself.");

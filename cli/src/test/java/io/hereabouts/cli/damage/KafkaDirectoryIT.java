@@ -46,7 +46,7 @@ class KafkaDirectoryIT {
         assertThat(KafkaDirectory.inspectAll(directory).losses()).isEmpty();
 
         List<Path> segments = files("recreated-0", ".log");
-        Path segment = segments.get(segments.size() - 1);
+        Path segment = segments.getLast();
         byte[] intact = Files.readAllBytes(segment);
         Files.write(segment, new byte[intact.length]);
         assertThatThrownBy(() -> KafkaDirectory.prepareForStart(directory, TOPICS))
@@ -54,7 +54,7 @@ class KafkaDirectoryIT {
         Files.write(segment, intact);
 
         List<Path> snapshots = files(METADATA, ".checkpoint");
-        Files.write(snapshots.get(snapshots.size() - 1), new byte[0]);
+        Files.write(snapshots.getLast(), new byte[0]);
         assertStartsWithAllTopics();
 
         Path oldMetadata = Files.createDirectory(backup.resolve(METADATA));

@@ -14,7 +14,7 @@ class DemoBusesTest {
     void shouldLetTwoBusesBunchUpInTheFirstMinuteAndStayTogether() {
         List<Bus> buses = DemoBuses.busesOf(Town.generate(Town.DEFAULT_SEED));
         Bus delayed = buses.get(1);
-        Bus follower = buses.get(buses.size() - 1);
+        Bus follower = buses.getLast();
 
         List<Double> metres = IntStream.range(0, 300)
                 .mapToObj(second -> delayed.reportAt(second)

@@ -41,7 +41,7 @@ public final class FileColumns {
             while (matcher.find()) {
                 groups.add(matcher.group(1));
                 // A back reference fails to compile if the match only looks like a group, as inside a character class.
-                var unused = Pattern.compile(regex + "\\k<" + matcher.group(1) + ">");
+                var _ = Pattern.compile(regex + "\\k<" + matcher.group(1) + ">");
             }
             if (groups.isEmpty()) {
                 throw new IllegalArgumentException("'" + regex + "' has no named group such as (?<id>\\d+)");

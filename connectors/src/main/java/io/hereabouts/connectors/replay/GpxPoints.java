@@ -139,7 +139,7 @@ final class GpxPoints implements Lines {
         if (xml.isStartElement()) {
             path.add(xml.getLocalName());
         } else if (xml.isEndElement() && !path.isEmpty()) {
-            path.remove(path.size() - 1);
+            path.removeLast();
         }
         return event;
     }

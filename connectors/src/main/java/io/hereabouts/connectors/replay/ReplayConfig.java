@@ -62,7 +62,7 @@ public record ReplayConfig(
 
     private static void check(Path file, RowMapping mapping, @Nullable Path rejects, List<String> problems) {
         try {
-            var unused = mapping.file().columns().of(file);
+            var _ = mapping.file().columns().of(file);
             if (rejects != null && Files.exists(rejects) && Files.isSameFile(file, rejects)) {
                 problems.add(file + ": is also the file for rejects");
             }

@@ -68,7 +68,7 @@ final class SinkProducer {
     private void send(Write write) {
         OrderedProducer used = producer;
         try {
-            var unused = used.send(write.record, (metadata, error) -> {
+            var _ = used.send(write.record, (metadata, error) -> {
                 if (error == null || error instanceof RecordTooLargeException) {
                     complete(write, metadata, error);
                 } else {

@@ -164,7 +164,7 @@ final class SinkSession implements AutoCloseable {
     /** Starts connecting to the edge, and returns without waiting for the connection. */
     void start() {
         receive();
-        var unused = client.connect(connect);
+        var _ = client.connect(connect);
     }
 
     private void receive() {
@@ -174,7 +174,7 @@ final class SinkSession implements AutoCloseable {
     private void connected(MqttClientConnectedContext context) {
         if (closing) {
             // This connection comes from a reconnect that was scheduled before close() was called.
-            var unused = client.disconnect();
+            var _ = client.disconnect();
             return;
         }
         boolean present = ((Mqtt5ClientConnectedContext) context).getConnAck().isSessionPresent();
@@ -217,7 +217,7 @@ final class SinkSession implements AutoCloseable {
     }
 
     private void sendSubscribe() {
-        var unused = client.subscribe(subscribe).whenComplete(this::subscribed);
+        var _ = client.subscribe(subscribe).whenComplete(this::subscribed);
     }
 
     private void subscribed(@Nullable Mqtt5SubAck suback, @Nullable Throwable failure) {

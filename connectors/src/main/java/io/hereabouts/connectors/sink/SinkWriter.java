@@ -122,7 +122,7 @@ final class SinkWriter {
         ConsumerRecord<byte[], byte[]> bad = new ConsumerRecord<>(topic, -1, -1, record.key(), record.value());
         record.headers().forEach(bad.headers()::add);
         try {
-            var unused = deadLetters.write(bad, reason, detail, (metadata, error) -> complete(acknowledge, error));
+            var _ = deadLetters.write(bad, reason, detail, (metadata, error) -> complete(acknowledge, error));
         } catch (RuntimeException e) {
             fail(e);
         }

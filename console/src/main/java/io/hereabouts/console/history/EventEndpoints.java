@@ -151,8 +151,7 @@ final class EventEndpoints {
             if (parameters.has("q") && found.size() < limit && !answer.isWholeFile()) {
                 answer.warn("only " + SEARCHED_EVENTS + " events were searched; older events may match too");
             }
-            return new Pages.Items(
-                    items.list(), read.get(read.size() - 1).cursor().toString());
+            return new Pages.Items(items.list(), read.getLast().cursor().toString());
         });
     }
 

@@ -46,7 +46,7 @@ public final class Gzip {
         try (var gzip = new GZIPInputStream(new ByteArrayInputStream(body))) {
             return gzip.readNBytes(limit);
         } catch (IOException | StackOverflowError e) {
-            // Java 17 recurses for each empty member of a gzip stream.
+            // GZIPInputStream recurses for each empty member of a gzip stream.
             throw new HttpStatusException(400, "body: is not valid gzip, although Content-Encoding says so");
         }
     }

@@ -156,7 +156,7 @@ final class EdgeConnection implements AutoCloseable {
     @Override
     public void close() {
         // If the CONNACK has not arrived yet, the client disconnects as soon as it arrives.
-        var unused = connected.thenCompose(ack -> client.disconnect());
+        var _ = connected.thenCompose(ack -> client.disconnect());
     }
 
     private <T> T await(CompletableFuture<T> answer) throws InterruptedException {

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -113,7 +114,7 @@ final class LiveBuffer {
 
     private final UserPropertyNames names;
     private final List<LiveMessage> messages = new ArrayList<>();
-    private final Map<Key, Long> times = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private final SequencedMap<Key, Long> times = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
     private Map<String, Fix> fixes = new HashMap<>();
     private Map<Key, StatePayload> payloads = new LinkedHashMap<>();
     private long payloadBytes;
@@ -174,7 +175,7 @@ final class LiveBuffer {
         }
         times.put(key, time);
         if (times.size() > MAX_TIMES) {
-            times.remove(times.keySet().iterator().next());
+            times.pollFirstEntry();
         }
         return true;
     }

@@ -55,7 +55,7 @@ public final class Clusters {
         for (Envelope box : boxes) {
             Coordinate centre = box.centre();
             Cell cell = new Cell((int) Math.floor(centre.x / CELL_DEGREES), (int) Math.floor(centre.y / CELL_DEGREES));
-            unvisited.computeIfAbsent(cell, unused -> new ArrayList<>()).add(box);
+            unvisited.computeIfAbsent(cell, _ -> new ArrayList<>()).add(box);
         }
         List<List<Envelope>> clusters = new ArrayList<>();
         for (Cell cell : List.copyOf(unvisited.keySet())) {

@@ -137,7 +137,7 @@ final class FlatState {
         Map<String, JsonNode> fields = new LinkedHashMap<>();
         byName.forEach((name, values) -> {
             values.sort(Comparator.comparing(Value::time));
-            fields.put(name, values.get(values.size() - 1).value());
+            fields.put(name, values.getLast().value());
             if (values.size() > 1) {
                 values.forEach(each -> fields.put(each.label() + "." + name, each.value()));
             }

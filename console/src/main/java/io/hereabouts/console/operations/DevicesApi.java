@@ -109,7 +109,7 @@ final class DevicesApi {
                 Objects.requireNonNullElse(given.payload(), ""),
                 given.binary(),
                 given.truncated());
-        var unused = Request.parsed("message.payload", message::bytes);
+        var _ = Request.parsed("message.payload", message::bytes);
         return message;
     }
 }

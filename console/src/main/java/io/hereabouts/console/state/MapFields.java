@@ -95,7 +95,7 @@ final class MapFields {
         if (samples.size() >= limitFor(value, MAX_NAMES) && !samples.containsKey(path)) {
             return;
         }
-        Set<JsonNode> known = samples.computeIfAbsent(path, unused -> new LinkedHashSet<>());
+        Set<JsonNode> known = samples.computeIfAbsent(path, _ -> new LinkedHashSet<>());
         if (!known.isEmpty() && known.iterator().next().isNumber()) {
             return;
         }

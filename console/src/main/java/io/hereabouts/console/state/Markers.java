@@ -115,7 +115,7 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
         Map<Cell, List<StateRow>> cells = new LinkedHashMap<>();
         long bytes = 0;
         for (StateRow entity : crowd) {
-            cells.computeIfAbsent(cellAt(entity.centre(), width), unused -> new ArrayList<>())
+            cells.computeIfAbsent(cellAt(entity.centre(), width), _ -> new ArrayList<>())
                     .add(entity);
             bytes += entity.payloads().bytes();
         }
@@ -209,7 +209,7 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
 
     /** Projects a latitude with Web Mercator, as the map does, so that grid cells are regular on the screen. */
     private static double mercator(double latitude) {
-        double radians = Math.toRadians(Math.max(-MAX_LATITUDE, Math.min(MAX_LATITUDE, latitude)));
+        double radians = Math.toRadians(Math.clamp(latitude, -MAX_LATITUDE, MAX_LATITUDE));
         return Math.toDegrees(Math.log(Math.tan(Math.PI / 4 + radians / 2)));
     }
 }

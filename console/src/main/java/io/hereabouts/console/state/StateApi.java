@@ -123,7 +123,7 @@ public final class StateApi {
             throw new HttpStatusException(400, "give either entities or prefix");
         }
         if (!prefix.isEmpty()) {
-            var unused = Request.parsed("prefix", () -> EntityId.of(prefix));
+            var _ = Request.parsed("prefix", () -> EntityId.of(prefix));
         }
         Shares.Permit permit = forgetting.acquire(request.caller().owner());
         try (permit) {

@@ -59,7 +59,7 @@ record Tile(int z, int x, int y) {
     }
 
     private double north(double lat) {
-        double radians = Math.toRadians(Math.max(-MAX_LATITUDE, Math.min(MAX_LATITUDE, lat)));
+        double radians = Math.toRadians(Math.clamp(lat, -MAX_LATITUDE, MAX_LATITUDE));
         double fromTop = (1 - Math.log(Math.tan(Math.PI / 4 + radians / 2)) / Math.PI) / 2;
         return (y + 1 - fromTop * (1 << z)) * PIXELS;
     }

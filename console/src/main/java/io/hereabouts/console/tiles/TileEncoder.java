@@ -109,8 +109,8 @@ final class TileEncoder {
         world.near(
                 tile.toDegrees(clip),
                 entity -> entity.categories().stream()
-                        .filter(own -> shown.computeIfAbsent(
-                                own, unused -> hidden.stream().noneMatch(each -> each.selects(own))))
+                        .filter(own ->
+                                shown.computeIfAbsent(own, _ -> hidden.stream().noneMatch(each -> each.selects(own))))
                         // A building that is also a shop or a school is drawn as a building.
                         .min(Comparator.comparing(own -> !BUILDING.selects(own)))
                         .map(category -> new Candidate(

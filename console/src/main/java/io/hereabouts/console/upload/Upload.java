@@ -43,7 +43,7 @@ final class Upload {
      * forty times as large.
      */
     private static final long MAX_FEATURE_BYTES =
-            Math.min(8, Math.max(1, Runtime.getRuntime().maxMemory() / (200 << 20))) << 20;
+            Math.clamp(Runtime.getRuntime().maxMemory() / (200 << 20), 1L, 8L) << 20;
 
     // A pass may take this much processor time. The limit grows with the size as sent, so that a small file cannot keep
     // a processor busy for long, however well it compresses.

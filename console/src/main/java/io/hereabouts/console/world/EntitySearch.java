@@ -128,7 +128,7 @@ public final class EntitySearch {
         // Areas are sorted before lines and points, so that a district comes before the station that is named after it.
         SortedMap<Integer, List<Entry>> byDimension = new TreeMap<>(Comparator.reverseOrder());
         entities.forEach(entity -> byDimension
-                .computeIfAbsent(entity.geometry().getDimension(), unused -> new ArrayList<>())
+                .computeIfAbsent(entity.geometry().getDimension(), _ -> new ArrayList<>())
                 .add(Entry.of(entity)));
         this.entries = byDimension.values().stream().flatMap(List::stream).toList();
     }
@@ -143,7 +143,7 @@ public final class EntitySearch {
         for (Entry entry : entries) {
             Rank rank = query.rank(entry);
             if (rank != Rank.NONE) {
-                byRank.computeIfAbsent(rank, unused -> new ArrayList<>()).add(new Result(entry.entity(), rank));
+                byRank.computeIfAbsent(rank, _ -> new ArrayList<>()).add(new Result(entry.entity(), rank));
             }
         }
         return byRank.values().stream().flatMap(List::stream).toList();

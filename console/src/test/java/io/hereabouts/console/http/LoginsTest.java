@@ -111,7 +111,7 @@ class LoginsTest {
 
         for (int round = 0; round < 5; round++) {
             for (int i = 0; i < 100; i++) {
-                var unused = access.check(
+                var _ = access.check(
                         HttpAuthenticator.credentials(HttpAuthenticator.basic("ann", round + " guess " + i)),
                         "127.0.0.1");
             }
@@ -208,7 +208,7 @@ class LoginsTest {
     void shouldServeOthersWhileOneUserHasAllItsRequestsOpen() throws Exception {
         String ann = logIn("ann", "");
         for (int i = 0; i < 64; i++) {
-            var unused = requestSlowly(ann);
+            var _ = requestSlowly(ann);
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> slowRequests.get() == 64);
 

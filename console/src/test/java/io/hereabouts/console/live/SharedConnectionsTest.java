@@ -72,7 +72,7 @@ class SharedConnectionsTest {
 
     private void sendAndGiveUp(String user) throws Exception {
         Future<?> request = send(user);
-        assertThat(sockets.get(sockets.size() - 1).getInputStream().read()).isEqualTo(PUBLISH);
+        assertThat(sockets.getLast().getInputStream().read()).isEqualTo(PUBLISH);
         request.cancel(/* mayInterruptIfRunning= */ true);
     }
 

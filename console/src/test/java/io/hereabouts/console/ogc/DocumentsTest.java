@@ -68,7 +68,7 @@ class DocumentsTest {
             read.addAll(ids(page));
             next = link(page, "next");
             // The last feature that was read is deleted too, although the link to the next page names it.
-            for (String deleted : List.of(read.get(read.size() - 1), "e/" + random.nextInt(300) + " &+%")) {
+            for (String deleted : List.of(read.getLast(), "e/" + random.nextInt(300) + " &+%")) {
                 world.remove(deleted);
                 permanent.remove(deleted);
             }

@@ -118,7 +118,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
         if (!replicates) {
             subscriptions.onChange((before, after) -> thread.execute(() -> edgeFilters.replace(before, after)));
             // The first compilation loads CEL, which would delay the heartbeats if the journal thread did it.
-            var unused = ContentFilter.compile("payload.a > 0");
+            var _ = ContentFilter.compile("payload.a > 0");
         }
         try {
             this.transport = lifecycle.own(new OverlayTransport(config.transport(), new Events()));

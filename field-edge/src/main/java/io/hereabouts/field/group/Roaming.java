@@ -286,7 +286,7 @@ public final class Roaming implements SessionTransfer.Listener {
                                 && Set.of("", client).contains(each.relayed().getRecipient()))
                         .isPresent())
                 .forEach(row -> group.protocol.replay(client, journal.outgoing(row)));
-        long next = rows.isEmpty() ? end : rows.get(rows.size() - 1).offset() + 1;
+        long next = rows.isEmpty() ? end : rows.getLast().offset() + 1;
         if (next < end) {
             thread.execute(() -> replay(client, next, end));
         }

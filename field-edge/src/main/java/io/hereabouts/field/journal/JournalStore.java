@@ -341,7 +341,7 @@ public final class JournalStore implements AutoCloseable {
                 run.bytes,
                 run.uploaded,
                 run.uploadedBytes,
-                rows.get(rows.size() - 1).entry().counter());
+                rows.getLast().entry().counter());
         return write(first.run(), after, new Totals(totals.end, totals.bytes - freed), batch -> {
             for (Row row : gone) {
                 delete(row, batch);

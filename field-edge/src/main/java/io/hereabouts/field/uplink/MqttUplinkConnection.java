@@ -176,11 +176,11 @@ final class MqttUplinkConnection implements UplinkConnection {
     }
 
     private <T> void whenAnswered(CompletableFuture<T> answer, BiConsumer<@Nullable T, @Nullable Throwable> then) {
-        var unused = answer.whenComplete((value, failure) -> thread.execute(() -> {
+        var _ = answer.whenComplete((value, failure) -> thread.execute(() -> {
             if (!closed) {
                 then.accept(value, failure instanceof CompletionException ? failure.getCause() : failure);
             } else if (value instanceof Mqtt5ConnAck) {
-                var unusedEnd = client.disconnect();
+                var _ = client.disconnect();
             }
         }));
     }
@@ -201,6 +201,6 @@ final class MqttUplinkConnection implements UplinkConnection {
         closed = true;
         // The client disconnects before its message callback is removed. Without that callback, the client library
         // would acknowledge and drop incoming messages.
-        var unused = client.disconnect().whenComplete((done, failure) -> flows.dispose());
+        var _ = client.disconnect().whenComplete((done, failure) -> flows.dispose());
     }
 }

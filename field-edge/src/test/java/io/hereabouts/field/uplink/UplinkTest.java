@@ -142,7 +142,7 @@ class UplinkTest {
     }
 
     private Connection connection() {
-        return connections.get(connections.size() - 1);
+        return connections.getLast();
     }
 
     /** Runs an event on the journal thread, and lets the uplink react. */

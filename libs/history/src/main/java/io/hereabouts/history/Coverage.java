@@ -70,7 +70,7 @@ public record Coverage(
             RangeSet<Instant> covered = TreeRangeSet.create();
             reads.forEach(read -> covered.add(between(read.began, read.fastest)));
             if (recording.rule() != null) {
-                covered.add(Range.atLeast(reads.isEmpty() ? now : reads.get(reads.size() - 1).began));
+                covered.add(Range.atLeast(reads.isEmpty() ? now : reads.getLast().began));
             }
             covered.remove(Range.lessThan(recording.expiredBefore()));
             covered.removeAll(gaps);

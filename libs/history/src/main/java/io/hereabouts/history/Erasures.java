@@ -55,7 +55,7 @@ final class Erasures {
             }
         }
         setPending(sql, pending, true);
-        var unused = deleteSome(sql);
+        var _ = deleteSome(sql);
     }
 
     /** Deletes some messages of the pending requests. Returns false if no request was pending. */

@@ -75,7 +75,7 @@ record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
         while (true) {
             Select next = new Select(column, "events")
                     .whereGiven("rule = ?", rule)
-                    .where(column + " > ?", values.isEmpty() ? "" : values.get(values.size() - 1))
+                    .where(column + " > ?", values.isEmpty() ? "" : values.getLast())
                     .then("ORDER BY " + column + " LIMIT 1");
             if (!values.addAll(sql.list(next, row -> row.getString(1)))) {
                 return values;

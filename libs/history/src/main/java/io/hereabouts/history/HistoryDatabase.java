@@ -113,7 +113,7 @@ public final class HistoryDatabase implements AutoCloseable {
     }
 
     void write(Update update) throws HistoryException {
-        var unused = writeAndGet(sql -> {
+        var _ = writeAndGet(sql -> {
             update.run(sql);
             return true;
         });

@@ -65,7 +65,7 @@ record MessageSegment(
         static Key of(List<HistoryRule> rules, Instant arrived, Kind kind) {
             int days = 1;
             for (HistoryRule rule : rules) {
-                days = Math.max(days, (rule.keepDays() + MAX_SEGMENTS - 1) / MAX_SEGMENTS);
+                days = Math.max(days, Math.ceilDiv(rule.keepDays(), MAX_SEGMENTS));
             }
             return new Key(arrived.getEpochSecond() / SECONDS_PER_DAY / days * days, rules, kind);
         }

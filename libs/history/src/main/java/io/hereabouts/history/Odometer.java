@@ -81,7 +81,7 @@ final class Odometer {
         List<Point> kept = new ArrayList<>(fixes.size());
         for (int i = 0; i < fixes.size(); i++) {
             boolean isEnd = i == 0 || i == fixes.size() - 1;
-            if (isEnd || !isStray(kept.get(kept.size() - 1), fixes.get(i), fixes.get(i + 1))) {
+            if (isEnd || !isStray(kept.getLast(), fixes.get(i), fixes.get(i + 1))) {
                 kept.add(fixes.get(i));
             }
         }

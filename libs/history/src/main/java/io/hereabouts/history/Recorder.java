@@ -215,7 +215,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
             String lastFailure = "";
             while (!Thread.currentThread().isInterrupted()) {
                 try {
-                    var unused = changes.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    var _ = changes.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                     step.run();
                     lastFailure = "";
                 } catch (InterruptedException e) {

@@ -154,7 +154,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
             // The consumer keeps polling, so that it stays in its group.
             consumer.pause(consumer.assignment());
             reader.seekToBeginning(consumer.assignment());
-            var unused = reader.poll(RETRY_BACKOFF);
+            var _ = reader.poll(RETRY_BACKOFF);
         } catch (KafkaException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -285,7 +285,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         offsets.forEach((partition, offset) -> next.put(partition, new OffsetAndMetadata(offset, monitor.failure())));
         if (!next.equals(committed)) {
-            consumer.commitAsync(next, (unused, failure) -> committed = failure == null ? next : Map.of());
+            consumer.commitAsync(next, (_, failure) -> committed = failure == null ? next : Map.of());
         }
     }
 }

@@ -358,7 +358,7 @@ abstract class HistoryContract {
                             List<Sent> own = sent.stream()
                                     .filter(each -> each.entity.equals(id))
                                     .toList();
-                            return new Presence(id, own.get(0).time, own.get(own.size() - 1).time, own.size());
+                            return new Presence(id, own.get(0).time, own.getLast().time, own.size());
                         })
                         .toList());
 
@@ -1446,7 +1446,7 @@ abstract class HistoryContract {
             HistoryQueries history, Instant at, @Nullable Duration maxAge, @Nullable EntityId inside)
             throws HistoryException {
         Map<String, EntityState> states = new TreeMap<>();
-        var unused = history.snapshot(
+        var _ = history.snapshot(
                 new SnapshotSelection(at, maxAge, new EntityPattern("", true), inside), day(9), states::put);
         return states;
     }
@@ -2021,8 +2021,7 @@ abstract class HistoryContract {
         HistoryPage<T> page = pages.after(null);
         List<T> all = new ArrayList<>(page.items());
         while (page.hasMore()) {
-            page = pages.after(
-                    Cursor.Token.parse(cursor.apply(all.get(all.size() - 1)).toString()));
+            page = pages.after(Cursor.Token.parse(cursor.apply(all.getLast()).toString()));
             all.addAll(page.items());
         }
         return all;

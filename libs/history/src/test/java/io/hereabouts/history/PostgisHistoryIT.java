@@ -219,7 +219,7 @@ class PostgisHistoryIT extends HistoryContract {
         log.recordWith(FLEET);
 
         assertThat(seconds).hasSizeGreaterThanOrEqualTo(minStations);
-        TimeRange day = new TimeRange(times.get(0), times.get(times.size() - 1));
+        TimeRange day = new TimeRange(times.get(0), times.getLast());
         for (Map.Entry<String, Double> station : seconds.entrySet()) {
             Series series = new HistoryQueries(database)
                     .series(

@@ -63,7 +63,7 @@ final class SeriesOracle {
                 : "{\"e\": {\"v\": " + value + "}}";
         int lon = random.nextInt(5) == 0 ? 2 : 1;
         sent.add(new Sent(entity, any(random, TOPICS), random.nextInt(MINUTES), lon, replayed, payload, value));
-        return sent.get(sent.size() - 1);
+        return sent.getLast();
     }
 
     /**

@@ -146,7 +146,7 @@ public final class RulesText {
             return replace(startOf(section.get()), endOf(section.get()), writeSection(indent, key, rules));
         }
         Optional<Entry> old = at(entries, indexOf(key, name));
-        Entry place = old.orElse(entries.get(entries.size() - 1));
+        Entry place = old.orElse(entries.getLast());
         String ruleIndent = " ".repeat(section.get().value().getStartMark().getColumn());
         return replace(
                 old.isPresent() ? startOf(place) : endOf(place),
@@ -232,7 +232,7 @@ public final class RulesText {
     private int endOf(Entry entry) {
         if (isBlock(entry.value())) {
             List<Entry> inner = entries(entry.value());
-            return endOf(inner.get(inner.size() - 1));
+            return endOf(inner.getLast());
         }
         int lineBreak = text.indexOf('\n', indexAt(entry.value().getEndMark()) - 1);
         return lineBreak < 0 ? text.length() : lineBreak + 1;

@@ -120,7 +120,7 @@ class HttpAuthenticatorTest {
     /** Sends more guesses at once than may wait for their turn. */
     private void flood(String user) {
         for (int i = 0; i < LoginChecks.FAILURES_PER_ADDRESS; i++) {
-            var unused = access.check(HttpAuthenticator.credentials(basic(user, "flood" + i)), "proxy");
+            var _ = access.check(HttpAuthenticator.credentials(basic(user, "flood" + i)), "proxy");
         }
     }
 

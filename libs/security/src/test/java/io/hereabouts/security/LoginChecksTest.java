@@ -117,7 +117,7 @@ class LoginChecksTest {
     void shouldLimitGuessesByIpv6Network(String user) {
         start("own", user, "secret", NAT).join();
         for (int i = 0; i < FLOOD; i++) {
-            var unused = start(user, "guess" + i, "2001:db8:0:1:" + i + "::1");
+            var _ = start(user, "guess" + i, "2001:db8:0:1:" + i + "::1");
         }
 
         String sameNetwork = "[2001:db8:0:1:0:0:0:ffff]";

@@ -153,11 +153,11 @@ public final class ClusterMember {
         }
         if (neverServed || isVacant) {
             loop.execute(lease::end);
-            var unused = loop.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
+            var _ = loop.await(lease::isStored, FLUSH_TIMEOUT.minusNanos(System.nanoTime() - start));
         } else {
             loop.execute(lease::stop);
             // This waits only until the producer has the record. The producer sends it before it closes.
-            var unused = loop.await(lease::isStored, Duration.ZERO);
+            var _ = loop.await(lease::isStored, Duration.ZERO);
         }
     }
 

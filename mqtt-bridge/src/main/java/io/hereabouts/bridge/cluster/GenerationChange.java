@@ -98,8 +98,7 @@ final class GenerationChange implements AutoCloseable {
         });
         if (switches) {
             LOG.info("Switched publications to {}", published);
-            var unused =
-                    writer.switchTo(topics.at(published)).thenRunAsync(() -> lease.writesTo(published.number()), loop);
+            var _ = writer.switchTo(topics.at(published)).thenRunAsync(() -> lease.writesTo(published.number()), loop);
         }
     }
 

@@ -98,7 +98,7 @@ final class ConnectionLocation {
             last = LastLocation.after(last, reported, clock.millis());
         }
         if (last != null) {
-            var unused = moveSubscriptions.apply(last.withGateway(false));
+            var _ = moveSubscriptions.apply(last.withGateway(false));
         }
     }
 
@@ -121,7 +121,7 @@ final class ConnectionLocation {
         }
         if (last != null && !last.appliesTo(key)) {
             last = beforeEntity;
-            var unused = schedule();
+            var _ = schedule();
         }
         if (firstEntity == null) {
             firstEntity = key;
@@ -131,7 +131,7 @@ final class ConnectionLocation {
             if (last != null) {
                 // The edge loop is notified that the client has named several entities, because a will about an entity
                 // must then not get the client's location.
-                var unused = schedule();
+                var _ = schedule();
             }
         }
     }
@@ -260,7 +260,7 @@ final class ConnectionLocation {
 
         @Override
         public void run() {
-            var unused = update();
+            var _ = update();
         }
 
         CompletableFuture<Void> update() {

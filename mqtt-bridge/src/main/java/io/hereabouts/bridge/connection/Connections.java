@@ -156,7 +156,7 @@ public final class Connections implements AutoCloseable {
                 packet.userName().orElse(""),
                 Optional.empty(),
                 new AtomicReference<>());
-        var unused = authenticate(client, packet, transport)
+        var _ = authenticate(client, packet, transport)
                 .thenApplyAsync(authenticated -> check(authenticated, packet, transport), parsers)
                 .thenCompose(this::checkOwner)
                 .thenAccept(transport::admit)
@@ -350,7 +350,7 @@ public final class Connections implements AutoCloseable {
                 () -> subscriptions.wantsEveryMove(client.id()),
                 entities.orElse(null),
                 loop);
-        var unused = closed.thenRun(location::close);
+        var _ = closed.thenRun(location::close);
         if (will != null) {
             location.recordEntity(will.key());
         }

@@ -156,7 +156,7 @@ final class PublishHandler implements PublishIntake {
         ApplicationMessage message = packet.message();
         if (rule != null && !rule.derives()) {
             // The match keeps what it has read.
-            var unused = quota.applyRule(message, rule::metadata);
+            var _ = quota.applyRule(message, rule::metadata);
         }
         // A client without a grant must not use up the replay permits of others.
         boolean isReplayed = Placement.isReplayed(message.properties(), reader.names())
@@ -355,7 +355,7 @@ final class PublishHandler implements PublishIntake {
                 : publishing
                         .clearing()
                         .clear(user, replaced, publication, publishing.write(user, qos, key, publication));
-        var unused = stored.whenComplete((done, failure) -> {
+        var _ = stored.whenComplete((done, failure) -> {
             // The write to Kafka is cancelled when another edge takes over the session. That is not counted as a
             // failure, because the client sends the message again to that edge.
             if (failure == null || !(failure.getCause() instanceof CancellationException)) {

@@ -97,7 +97,7 @@ final class SubscribeHandler implements SubscribeIntake {
             return;
         }
         var answer = new PendingSuback(packet.filters().size(), suback);
-        var unused = inParts(
+        var _ = inParts(
                         packet.filters(),
                         parsers,
                         part -> activate(new SubscribePacket(part, packet.properties()), answer))

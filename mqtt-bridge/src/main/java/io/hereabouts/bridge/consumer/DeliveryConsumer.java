@@ -192,7 +192,7 @@ public final class DeliveryConsumer {
             // Asking for the position can time out after a change of the leader, which would lose the batch.
             long next = records.isEmpty()
                     ? reader.consumer().position(partition)
-                    : records.get(records.size() - 1).offset() + 1;
+                    : records.getLast().offset() + 1;
             if (next != submitted) {
                 int epoch = leaderEpoch;
                 submit(next, bytes, () -> process(batch, next, epoch));

@@ -96,7 +96,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
         var options = new ListOffsetsOptions().timeoutMs((int) START_OFFSET_LIFETIME.toMillis());
         for (TopicPartition log : startOffsets.keySet()) {
             // A failure removes the entry, because the Kafka topic of another edge may be gone.
-            var unused = admin.listOffsets(Map.of(log, OffsetSpec.earliest()), options)
+            var _ = admin.listOffsets(Map.of(log, OffsetSpec.earliest()), options)
                     .partitionResult(log)
                     .whenComplete((start, failure) ->
                             startOffsets.compute(log, (same, before) -> failure == null ? start.offset() : null));
@@ -173,7 +173,7 @@ public final class KafkaDeliveryLog implements DeliveryLog {
 
     @Override
     public void deleteBefore(EdgeId edge, long offset) {
-        var unused = admin.deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
+        var _ = admin.deleteRecords(Map.of(of(edge), RecordsToDelete.beforeOffset(offset)))
                 .all()
                 .whenComplete((done, failure) -> {
                     boolean isRefused = failure != null

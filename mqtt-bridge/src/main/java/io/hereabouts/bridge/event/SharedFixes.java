@@ -1,9 +1,10 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.model.event.LastFix;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,18 +19,13 @@ final class SharedFixes {
     private static final int ENTRY_BYTES = 208;
     private static final int HANDLE_BYTES = 20;
 
-    /**
-     * The last fix of one moving thing. The entries form a doubly linked list from oldest to newest, because Java 17
-     * cannot iterate a {@code LinkedHashMap} backwards.
-     */
+    /** The last fix of one moving thing. */
     final class Entry extends ThingIndex.State {
 
         /** The handles of the neighborhoods and regions that the delivery of this fix has matched. */
         List<Long> handles = List.of();
 
         long number;
-        private Entry older = this;
-        private Entry newer = this;
 
         private Entry(String thing) {
             super(thing, LastFix.NONE);
@@ -38,7 +34,7 @@ final class SharedFixes {
         void remove() {
             byThing.remove(thing);
             index.remove(this);
-            unlink(this);
+            account(-bytes());
         }
 
         private long bytes() {
@@ -46,10 +42,8 @@ final class SharedFixes {
         }
     }
 
-    private final Map<String, Entry> byThing = new HashMap<>(2);
-
-    /** A dummy entry that closes the linked list to a ring. It follows the newest entry, and precedes the oldest. */
-    private final Entry sentinel = new Entry("");
+    /** The entries from oldest to newest. */
+    private final SequencedMap<String, Entry> byThing = new LinkedHashMap<>(2);
 
     private final ThingIndex index;
     private final LongConsumer memory;
@@ -80,48 +74,42 @@ final class SharedFixes {
         Entry entry = byThing.get(thing);
         if (entry == null) {
             entry = new Entry(thing);
-            byThing.put(thing, entry);
             index.add(entry);
         } else {
-            unlink(entry);
+            account(-entry.bytes());
         }
-        Entry newest = sentinel.older;
+        Map.Entry<String, Entry> newest = byThing.lastEntry();
+        List<Long> previous = newest == null ? List.of() : newest.getValue().handles;
         entry.last = last;
         // Most deliveries have the same handles, so sharing the list saves memory.
-        entry.handles = newest.handles.equals(handles) ? newest.handles : List.copyOf(handles);
+        entry.handles = previous.equals(handles) ? previous : List.copyOf(handles);
         entry.number = nextNumber();
-        entry.older = newest;
-        entry.newer = sentinel;
-        newest.newer = entry;
-        sentinel.older = entry;
+        byThing.putLast(thing, entry);
         account(entry.bytes());
     }
 
     /**
      * Passes each entry whose number is above {@code number} to the consumer, the newest first. Takes time proportional
-     * to the count of these entries.
+     * to the count of these entries. The consumer must not add or remove entries.
      */
     void forEachAfter(long number, Consumer<Entry> each) {
-        for (Entry entry = sentinel.older; entry.number > number; entry = entry.older) {
+        for (Entry entry : byThing.sequencedValues().reversed()) {
+            if (entry.number <= number) {
+                return;
+            }
             each.accept(entry);
         }
     }
 
     /** Removes the oldest entry, which must exist. */
     void evict() {
-        sentinel.newer.remove();
+        byThing.firstEntry().getValue().remove();
     }
 
     void clear() {
         while (!byThing.isEmpty()) {
             evict();
         }
-    }
-
-    private void unlink(Entry entry) {
-        entry.older.newer = entry.newer;
-        entry.newer.older = entry.older;
-        account(-entry.bytes());
     }
 
     private void account(long change) {

@@ -39,7 +39,7 @@ final class ConnectedClients {
         CompletableFuture<Void> free = earlier == null ? CompletableFuture.completedFuture(null) : earlier.gone();
         var entry = new Entry(takeOver, CompletableFuture.allOf(free, ended));
         byId.put(client, entry);
-        var unused = entry.gone().thenRun(() -> remove(client, entry));
+        var _ = entry.gone().thenRun(() -> remove(client, entry));
         if (earlier != null) {
             earlier.takeOver().run();
         }

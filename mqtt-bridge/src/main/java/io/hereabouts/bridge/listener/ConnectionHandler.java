@@ -283,7 +283,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
                         "the edge has reached mqtt.max-connections or ulimit -n");
                 return;
             }
-            var unused = free.get()
+            var _ = free.get()
                     .thenRun(() -> writer.executeIfOpen(() -> {
                         state = State.AWAITING_SESSION;
                         listener = admitted;
@@ -302,7 +302,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
                 closeTakenOver(reason);
                 dropQueueAfter(Duration.ZERO);
             });
-            var unused = ended.thenRun(() -> deadline.cancel(false));
+            var _ = ended.thenRun(() -> deadline.cancel(false));
         });
     }
 
@@ -490,7 +490,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
         }
         end();
         // The queue stays charged to its user for as long as it outlives the socket.
-        var unused = ended.thenRun(memory::release);
+        var _ = ended.thenRun(memory::release);
     }
 
     /** A connection that has ended without a failure and outside a pause has been read to its end. */
@@ -547,7 +547,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
                 || !Objects.requireNonNull(terms).hasWill()) {
             reportEnd();
         } else {
-            var unused = CompletableFuture.anyOf(stored, writer.after(WILL_TIMEOUT))
+            var _ = CompletableFuture.anyOf(stored, writer.after(WILL_TIMEOUT))
                     .whenComplete((done, failure) -> writer.execute(this::reportEnd));
         }
     }

@@ -152,7 +152,7 @@ final class ConnectionWriter {
     /** Returns a future that completes after the delay, but not before the event loop has read from its sockets. */
     CompletableFuture<Void> after(Duration delay) {
         var elapsed = new CompletableFuture<Void>();
-        var unused = schedule(delay, () -> elapsed.complete(null));
+        var _ = schedule(delay, () -> elapsed.complete(null));
         return elapsed;
     }
 
@@ -267,7 +267,7 @@ final class ConnectionWriter {
     /** Closes the connection without a last packet. */
     void close() {
         isClosing = true;
-        var unused = channel.pipeline().close();
+        var _ = channel.pipeline().close();
     }
 
     void pingResponse() {
@@ -365,14 +365,14 @@ final class ConnectionWriter {
         PacketBatch complete = batch;
         batch = null;
         if (complete != null && isOpen()) {
-            var unused = channel.write(complete.bytes(), promise);
+            var _ = channel.write(complete.bytes(), promise);
         }
     }
 
     private void write(MqttMessage packet) {
         writeBatch(channel.voidPromise());
         if (isOpen()) {
-            var unused = channel.write(packet, channel.voidPromise());
+            var _ = channel.write(packet, channel.voidPromise());
         }
     }
 

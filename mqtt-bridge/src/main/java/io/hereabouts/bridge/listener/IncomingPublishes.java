@@ -178,7 +178,7 @@ final class IncomingPublishes {
             throw new InvalidPacketException(
                     ReasonCode.QUOTA_EXCEEDED, "more PUBREL packets are waiting than there are packet ids");
         }
-        var unused = intake.released(packetId)
+        var _ = intake.released(packetId)
                 .thenRun(() -> writer.executeIfOpen(() -> {
                     pendingReleases--;
                     incomplete.remove(packetId);
@@ -214,8 +214,7 @@ final class IncomingPublishes {
         }
         writer.flush();
         if (!unanswered.isEmpty()) {
-            var unused =
-                    unanswered.element().stored().whenComplete((done, failure) -> writer.executeIfOpen(this::answer));
+            var _ = unanswered.element().stored().whenComplete((done, failure) -> writer.executeIfOpen(this::answer));
             if (timer == null) {
                 checkTimeout();
             }

@@ -22,7 +22,7 @@ final class LingeringClose extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         if (!(ctx.channel() instanceof DuplexChannel socket) || !socket.isActive()) {
-            var unused = ctx.close(promise);
+            var _ = ctx.close(promise);
             return;
         }
         socket.closeFuture().addListener(closed -> promise.trySuccess());
@@ -30,13 +30,13 @@ final class LingeringClose extends ChannelDuplexHandler {
             isLingering = true;
             Future<?> timeout = ctx.executor().schedule(() -> closeNow(ctx), LINGER_SECONDS, TimeUnit.SECONDS);
             socket.closeFuture().addListener(closed -> timeout.cancel(false));
-            var unused = socket.shutdownOutput();
+            var _ = socket.shutdownOutput();
             socket.config().setAutoRead(true);
         }
     }
 
     private static void closeNow(ChannelHandlerContext ctx) {
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     @Override

@@ -115,7 +115,7 @@ final class PacketFramer extends ByteToMessageDecoder {
         awaitsTurn = true;
         ctx.channel().config().setAutoRead(false);
         // Unlike an ordinary task, a scheduled task lets the event loop read from its sockets first.
-        var unused = ctx.executor().schedule(() -> takeTurn(ctx), 0, TimeUnit.NANOSECONDS);
+        var _ = ctx.executor().schedule(() -> takeTurn(ctx), 0, TimeUnit.NANOSECONDS);
     }
 
     private void takeTurn(ChannelHandlerContext ctx) {

@@ -79,7 +79,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
             onRefusal.run();
         }
         refused = true;
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     /**

@@ -63,7 +63,7 @@ final class PublishInProgress {
     /** Returns a future that completes when all written records are stored, or fails if one of them has failed. */
     CompletableFuture<Void> stored() {
         return hasFailed || writes.size() == 1
-                ? writes.get(writes.size() - 1)
+                ? writes.getLast()
                 : CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
     }
 

@@ -55,7 +55,7 @@ final class PublishRate {
         if (hasLeft) {
             quota.delayConnectsUntil(due);
         }
-        return Duration.ofNanos(Math.max(0, Math.min(quota.nanosUntil(due), MAX_DELAY_NANOS)));
+        return Duration.ofNanos(Math.clamp(quota.nanosUntil(due), 0, MAX_DELAY_NANOS));
     }
 
     /** Notes that the charged record is being written. */

@@ -213,7 +213,7 @@ final class RequestQueue {
 
     private void waitFor(CompletableFuture<?> event) {
         awaited = event;
-        var unused = event.whenComplete((result, failure) -> writer.execute(() -> {
+        var _ = event.whenComplete((result, failure) -> writer.execute(() -> {
             awaited = null;
             awaitsBackpressure = false;
             advance();

@@ -85,7 +85,7 @@ public final class SocketLimit extends ChannelInboundHandlerAdapter {
             if (socket.isOpen()) {
                 socket.pipeline().fireUserEventTriggered(new Evicted());
                 // This bypasses all handlers, because some of them would wait for the client.
-                var unused = socket.pipeline().firstContext().close();
+                var _ = socket.pipeline().firstContext().close();
             }
         });
     }

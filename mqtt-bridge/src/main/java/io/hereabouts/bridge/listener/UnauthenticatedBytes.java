@@ -59,7 +59,7 @@ final class UnauthenticatedBytes extends ChannelInboundHandlerAdapter {
     /** Closes the connection of a client that provokes answers, such as WebSocket pongs, and does not read them. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     @Override

@@ -144,7 +144,7 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
                 CompletableFuture<Void> fixes = positions.load();
                 points.load(config.kafka(), config.topics(), config.clientId("markers-" + ++loads))
                         .ifPresent(this::start);
-                var unused = fixes.thenRun(() -> {
+                var _ = fixes.thenRun(() -> {
                     isLoaded = true;
                     listeners.keySet().forEach(EntityLocations.this::moved);
                     loadedOrLate.complete(null);
@@ -152,7 +152,7 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
             } catch (RuntimeException e) {
                 if (!loader.isShutdown()) {
                     LOG.warn("Cannot read the locations of entities for locates-client, retrying: {}", e.toString());
-                    var unused = loader.schedule(this::load, LOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    var _ = loader.schedule(this::load, LOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 }
             }
         }

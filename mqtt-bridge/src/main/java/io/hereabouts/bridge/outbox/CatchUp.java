@@ -176,7 +176,7 @@ final class CatchUp {
         EdgeLoop.watch(validations
                 .computeIfAbsent(key, first -> logs.validate(checkpoint))
                 .thenAccept(valid -> {
-                    var unused = validations.remove(key);
+                    var _ = validations.remove(key);
                     if (unvalidated.remove(outbox)) {
                         if (valid < Math.min(checkpoint.offset(), outbox.progress.offset)) {
                             outbox.progress.offset = valid;

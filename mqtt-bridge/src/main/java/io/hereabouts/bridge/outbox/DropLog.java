@@ -21,7 +21,7 @@ final class DropLog {
     private final Cache<String, Boolean> logged = Caffeine.newBuilder()
             .expireAfterWrite(INTERVAL)
             .maximumWeight(CacheBounds.effective(MAX_BYTES))
-            .<String, Boolean>weigher((receiver, unused) -> ENTRY_BYTES + 2 * receiver.length())
+            .<String, Boolean>weigher((receiver, _) -> ENTRY_BYTES + 2 * receiver.length())
             .executor(Runnable::run)
             .build();
 

@@ -159,7 +159,7 @@ public final class Placeholder {
 
     /** Returns how many bytes of messages the caller should collect for the next {@link #insert}; at least 1. */
     public long batchBytes() {
-        return Math.max(1, Math.min(MAX_BATCH_BYTES, payloads.available()));
+        return Math.clamp(payloads.available(), 1, MAX_BATCH_BYTES);
     }
 
     /**

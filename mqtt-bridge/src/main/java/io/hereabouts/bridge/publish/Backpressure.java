@@ -143,7 +143,7 @@ public final class Backpressure {
     /** Counts a publication against the write buffer until {@code stored} completes, normally or exceptionally. */
     public void addToBuffer(int bytes, CompletableFuture<Void> stored) {
         changeUnstored(FIXED_COST + bytes);
-        var unused = stored.whenComplete((done, failure) -> changeUnstored(-FIXED_COST - bytes));
+        var _ = stored.whenComplete((done, failure) -> changeUnstored(-FIXED_COST - bytes));
     }
 
     private synchronized void changeUnstored(long cost) {

@@ -147,7 +147,7 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
                 open.computeIfAbsent(search.key, key -> new HashMap<>(2)).putIfAbsent(search.publicationId, search);
         if (same != null) {
             // The session has left this edge and returned since the first search began.
-            var unused = same.result.thenAccept(search.result::complete);
+            var _ = same.result.thenAccept(search.result::complete);
         }
     }
 
@@ -174,7 +174,7 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
         if (!starts.isEmpty()) {
             reader.assign(starts.keySet());
             starts.forEach(reader.consumer()::seek);
-            var unused = reader.readToEnd(record -> examine(generation, record), open::isEmpty);
+            var _ = reader.readToEnd(record -> examine(generation, record), open::isEmpty);
         }
     }
 
@@ -202,7 +202,7 @@ public final class KafkaPublicationLookup implements PublicationLookup, AutoClos
         CompletableFuture<Void> retained = publication.getRetain()
                 ? retainer.retain(search.user, key, publication, at, record.timestamp())
                 : CompletableFuture.completedFuture(null);
-        var unused = retained.whenComplete((done, failure) -> {
+        var _ = retained.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("Failed to retain the publication at {}: {}", at, failure.toString());
             }

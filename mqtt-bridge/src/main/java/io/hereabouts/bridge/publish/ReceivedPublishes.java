@@ -147,7 +147,7 @@ public final class ReceivedPublishes {
         byPacketId.forEach((packetId, entry) -> {
             if (entry.isInDoubt() && !entry.isBeingLookedUp) {
                 entry.isBeingLookedUp = true;
-                var unused = isStored.apply(entry.toRecord(packetId))
+                var _ = isStored.apply(entry.toRecord(packetId))
                         .thenAccept(stored -> decide(entry, stored))
                         .thenRun(decided);
             }
@@ -214,7 +214,7 @@ public final class ReceivedPublishes {
             return;
         }
         writing++;
-        var unused = write.get().whenComplete((done, failure) -> {
+        var _ = write.get().whenComplete((done, failure) -> {
             if (failure == null) {
                 written.complete(null);
             } else {

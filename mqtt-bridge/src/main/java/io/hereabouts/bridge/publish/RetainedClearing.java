@@ -130,7 +130,7 @@ public final class RetainedClearing {
         if (!clears) {
             Content content = Content.of(publication);
             recentContent.put(key, content);
-            var unused = stored.exceptionally(failure -> {
+            var _ = stored.exceptionally(failure -> {
                 recentContent.asMap().remove(key, content);
                 return null;
             });
@@ -141,7 +141,7 @@ public final class RetainedClearing {
                 || !sink.retainedKeys().contains(key)) {
             var change = new Change(clears ? null : placeOf(publication), stored);
             recent.put(key, change);
-            var unused = stored.whenComplete((done, failure) -> {
+            var _ = stored.whenComplete((done, failure) -> {
                 Executor when = clears || failure != null ? Runnable::run : AFTER_READ_BACK;
                 when.execute(() -> recent.remove(key, change));
             });

@@ -76,7 +76,7 @@ final class MemberReader {
      * request is dropped, because the field edge asks again with its next report.
      */
     void ask(Question question) {
-        var unused = asked.offer(question);
+        var _ = asked.offer(question);
     }
 
     private void poll() throws InterruptedException {

@@ -80,7 +80,7 @@ final class RetainedCleaner {
         CriticalThreads.repeat(thread, INTERVAL, this::clean);
         return () -> {
             thread.shutdownNow();
-            var unused = thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         };
     }
 

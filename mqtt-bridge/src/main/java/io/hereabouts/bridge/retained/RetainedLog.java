@@ -60,7 +60,7 @@ final class RetainedLog {
      * replaces the older message of its key.
      */
     void load(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, ExpiredBacklog backlog) {
-        var unused = apply(record, feed, backlog::takes);
+        var _ = apply(record, feed, backlog::takes);
     }
 
     private Optional<Retained> apply(

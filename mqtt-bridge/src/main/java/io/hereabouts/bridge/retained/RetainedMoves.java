@@ -169,7 +169,7 @@ public final class RetainedMoves implements MoveListener {
                 && isJitter(before.center(), after.center());
         var origin = new Move.Place(subscriptions.locations().of(client), from);
         var trail = new Trail(List.of(origin), senders.copies().count(), isJitter);
-        var unused = routed.whenComplete((done, failure) -> {
+        var _ = routed.whenComplete((done, failure) -> {
             versions.subscriberMoved();
             if (!places.isEmpty()) {
                 boolean isAssumed = from == null && clients.of(client).isCatchingUp();

@@ -167,7 +167,7 @@ final class RetainedReader {
      */
     void submit(RetainedLookup lookup) {
         if (!lookup.resumes()) {
-            var unused = lookup.result()
+            var _ = lookup.result()
                     .completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
         }
         lookups.submit(lookup);

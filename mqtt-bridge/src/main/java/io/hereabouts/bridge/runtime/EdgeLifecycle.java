@@ -82,7 +82,7 @@ public final class EdgeLifecycle implements AutoCloseable {
      */
     public void follow(TopicFollower follower) {
         health.watch(own(follower));
-        var unused = follower.death().thenAccept(fencing::fence);
+        var _ = follower.death().thenAccept(fencing::fence);
         follower.start();
     }
 
@@ -112,7 +112,7 @@ public final class EdgeLifecycle implements AutoCloseable {
         loop.startTimers();
         beforeClose.forEach(task -> owned.add(task::run));
         // The closing runs on a new thread, because it stops all existing threads of the edge.
-        var unused = fencing.end().thenRunAsync(owned::close, task -> new Thread(task, "hereabouts-edge-end").start());
+        var _ = fencing.end().thenRunAsync(owned::close, task -> new Thread(task, "hereabouts-edge-end").start());
     }
 
     @Override

@@ -119,8 +119,8 @@ public final class EdgeLoop implements Executor, AutoCloseable {
             }
         };
         long millis = interval.toMillis();
-        var unused = timersStarted.thenRun(() -> {
-            var unusedTimer = timer.scheduleAtFixedRate(tick, millis, millis, TimeUnit.MILLISECONDS);
+        var _ = timersStarted.thenRun(() -> {
+            var _ = timer.scheduleAtFixedRate(tick, millis, millis, TimeUnit.MILLISECONDS);
         });
         return tasks;
     }
@@ -207,7 +207,7 @@ public final class EdgeLoop implements Executor, AutoCloseable {
      * hide the exception. The stage must complete on an edge loop, and only a bug may make it fail.
      */
     public static void watch(CompletionStage<?> stage) {
-        var unused = stage.whenComplete((value, failure) -> {
+        var _ = stage.whenComplete((value, failure) -> {
             if (failure != null) {
                 report(
                         failure instanceof CompletionException

@@ -69,7 +69,7 @@ public final class EdgeProducer implements AutoCloseable {
         Map<String, Object> settings = kafka.producer(clientId);
         int timeoutMillis = Math.toIntExact(timeout.toMillis());
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, timeoutMillis);
-        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.max(1, Math.min(timeoutMillis / 2, 30_000)));
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.clamp(timeoutMillis / 2, 1, 30_000));
         if (!timeout.equals(NO_TIMEOUT)) {
             // Only one request may be in flight. After a batch has expired, the producer bumps its epoch, and Kafka no
             // longer recognizes a retry as a duplicate. Kafka could still read a second request from the old

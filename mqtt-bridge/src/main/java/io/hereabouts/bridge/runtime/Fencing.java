@@ -56,7 +56,7 @@ public final class Fencing {
      * more than once, so it must be idempotent.
      */
     public void onFenced(EdgeLoop loop, Runnable task) {
-        var unused = fenced.thenRun(() -> loop.execute(task));
+        var _ = fenced.thenRun(() -> loop.execute(task));
         onLoopFailure(task);
     }
 

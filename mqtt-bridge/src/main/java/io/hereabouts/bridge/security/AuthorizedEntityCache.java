@@ -72,7 +72,7 @@ final class AuthorizedEntityCache implements EntitySource, AutoCloseable {
         loadIfNeeded(needsCategories.getAsBoolean());
         config.security().ifPresent(settings -> {
             long millis = settings.reload().toMillis();
-            var unused = loader.scheduleWithFixedDelay(
+            var _ = loader.scheduleWithFixedDelay(
                     () -> {
                         try {
                             loadIfNeeded(needsCategories.getAsBoolean());

@@ -4,11 +4,9 @@ import io.hereabouts.edgeapi.EdgeSummary.Refusal;
 import io.hereabouts.security.Audit;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -49,7 +47,7 @@ public final class RefusalLog {
     private final LongSupplier nanoTime;
 
     /** The entries in the order of their latest refusals. */
-    private final Map<Key, Entry> entries = new LinkedHashMap<>();
+    private final SequencedMap<Key, Entry> entries = new LinkedHashMap<>();
 
     RefusalLog(Audit denials, Audit faults, InstantSource clock, LongSupplier nanoTime) {
         this.denials = denials;
@@ -98,16 +96,13 @@ public final class RefusalLog {
         if (similar.size() >= MAX_SIMILAR) {
             entries.remove(similar.get(0));
         } else if (entries.size() >= MAX_ENTRIES) {
-            entries.remove(entries.keySet().iterator().next());
+            entries.pollFirstEntry();
         }
     }
 
     /** Returns the latest refusals of the last hour, the newest first. */
     public synchronized List<Refusal> recent() {
         entries.values().removeIf(entry -> nanoTime.getAsLong() - entry.refusedAtNanos() > MAX_AGE.toNanos());
-        List<Refusal> recent = new ArrayList<>();
-        entries.values().forEach(entry -> recent.add(entry.refusal()));
-        Collections.reverse(recent);
-        return recent;
+        return entries.sequencedValues().reversed().stream().map(Entry::refusal).toList();
     }
 }

@@ -109,7 +109,7 @@ final class CursorSweep {
 
     private boolean isPauseOver(LogPosition position) {
         long rounds = bytesInSweep / Math.max(1, cursorsInSweep) / SESSION_BYTES_PER_ROUND;
-        return pausedRounds >= Math.max(MIN_PAUSE_ROUNDS, Math.min(MAX_PAUSE_ROUNDS, rounds))
+        return pausedRounds >= Math.clamp(rounds, MIN_PAUSE_ROUNDS, MAX_PAUSE_ROUNDS)
                 || position.offset() - listed.offset() >= MAX_PAUSE_RECORDS;
     }
 

@@ -26,7 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     private final Map<String, Long> connected = new HashMap<>();
 
     /** The clients that are checked before all others, because they are connected. */
-    private final Set<String> urgent = new LinkedHashSet<>();
+    private final SequencedSet<String> urgent = new LinkedHashSet<>();
 
     private final Deque<String> restored = new ArrayDeque<>();
 
@@ -176,7 +176,7 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         if (urgent.isEmpty()) {
             return restored.isEmpty() ? pass.next().client() : restored.remove();
         }
-        String client = urgent.iterator().next();
+        String client = urgent.getFirst();
         urgent.remove(client);
         return client;
     }
@@ -241,11 +241,11 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
         if (forbidden.constraint().isByTopic()) {
             metrics.refused("subscribe", "suspended");
             subscriptions.suspend(forbidden, monotonic.millis());
-            var unused = sessions.storage.store(client);
+            var _ = sessions.storage.store(client);
             return;
         }
         subscriptions.remove(List.of(forbidden.key()));
-        var unused = sessions.storage.store(client);
+        var _ = sessions.storage.store(client);
         // A DISCONNECT is the only way in which MQTT can notify a client that a subscription has ended.
         if (hasFileChangedSinceConnect(client)) {
             connected.remove(client);

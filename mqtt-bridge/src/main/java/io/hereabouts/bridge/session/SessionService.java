@@ -170,7 +170,7 @@ public final class SessionService {
                 sessions.coordinator,
                 () -> !fencing.isFenced() && !store.isDown() && store.peers().isAnyOtherResponsive());
         loop.execute(sessions.coordinator::drain);
-        var unused = await(sessions.coordinator::isDrained);
+        var _ = await(sessions.coordinator::isDrained);
     }
 
     /**
@@ -179,7 +179,7 @@ public final class SessionService {
     @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
     private void stop() {
         loop.execute(sessions.coordinator::closeAll);
-        var unused = await(sessions.coordinator::isDrained);
+        var _ = await(sessions.coordinator::isDrained);
         CompletableFuture<Void> stored = loop.submit(sessions.writer::stop).join();
         if (await(stored::isDone)) {
             if (loop.submit(sessions.writer::isVacant).join()) {

@@ -124,7 +124,7 @@ public final class SessionTopic implements SessionStore {
         return entries -> thread.execute(() -> {
             try {
                 for (SessionLog.Entry entry : entries) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(topic, 0, entry.key().bytes(), entry.value()), callback);
                 }
                 producer.flush();

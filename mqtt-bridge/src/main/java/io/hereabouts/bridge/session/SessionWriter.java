@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class SessionWriter {
     private final CursorSweep sweep;
     private final OrphanedPages orphans;
     private final HeldInterests held;
-    private final Set<OwnClaim> dirty = new LinkedHashSet<>();
+    private final SequencedSet<OwnClaim> dirty = new LinkedHashSet<>();
 
     private List<SessionLog.Entry> entries = new ArrayList<>();
     private List<Runnable> waiters = new ArrayList<>();
@@ -282,7 +282,7 @@ final class SessionWriter {
             }
         }
         while (!dirty.isEmpty() && bytes < MAX_COMMIT_BYTES) {
-            OwnClaim own = dirty.iterator().next();
+            OwnClaim own = dirty.getFirst();
             dirty.remove(own);
             write(own);
         }

@@ -67,7 +67,7 @@ final class RerouteWriter {
                 return;
             }
             inFlightBytes += next.bytes();
-            var unused = next.write().get().whenComplete((done, failure) -> loop.execute(() -> ended(next, failure)));
+            var _ = next.write().get().whenComplete((done, failure) -> loop.execute(() -> ended(next, failure)));
         }
     }
 

@@ -42,7 +42,7 @@ final class SharedDrain {
     void await() {
         // A fenced edge does not drain, because the process that takes over its id reads its deliveries.
         if (!fencing.isFenced() && !loop.submit(groups::isEmpty).join()) {
-            var unused = loop.await(this::isQuiet, TIMEOUT);
+            var _ = loop.await(this::isQuiet, TIMEOUT);
         }
     }
 

@@ -133,7 +133,7 @@ public final class SharedSubscriptions implements DeliveryInterceptor, Outboxes.
             if (group == null || isServedHere(handle, routed.message(), now)) {
                 here.add(handle);
             } else {
-                var unused = rerouter.reroute(
+                var _ = rerouter.reroute(
                         group.interestOf(edge), routed.message(), routed.ref().offset(), now);
             }
         }

@@ -61,7 +61,7 @@ final class PendingSubscription {
     }
 
     Interest awaited() {
-        return interests.get(interests.size() - 1);
+        return interests.getLast();
     }
 
     String client() {

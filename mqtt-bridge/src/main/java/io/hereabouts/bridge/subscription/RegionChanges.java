@@ -133,7 +133,7 @@ final class RegionChanges {
         failed.clear();
         keys.addAll(subscriptions.takeRestoredWithRegion());
         for (Subscription.Key key : keys) {
-            var unused = follow(key);
+            var _ = follow(key);
         }
     }
 }

@@ -191,7 +191,7 @@ public final class SubscriptionService {
 
     private void storeLocations() {
         unstoredLocations.takeDue(MONOTONIC.millis(), client -> {
-            var unused = sessions.store(client);
+            var _ = sessions.store(client);
         });
     }
 
@@ -352,7 +352,7 @@ public final class SubscriptionService {
                 .handle((done, failure) -> {
                     suback.accept(
                             attempts.stream().map(each -> each.verdict().join()).toList());
-                    var unused = matches.send();
+                    var _ = matches.send();
                     afterSuback.forEach(Runnable::run);
                     listeners.forEach(SubscriptionListener::acknowledged);
                     return null;
@@ -408,7 +408,7 @@ public final class SubscriptionService {
     public void suspend(Subscription served) {
         loop.assertInLoop();
         subscriptions.suspend(served, MONOTONIC.millis());
-        var unused = sessions.store(served.client());
+        var _ = sessions.store(served.client());
     }
 
     /**

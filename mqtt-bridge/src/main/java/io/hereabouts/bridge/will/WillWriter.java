@@ -112,7 +112,7 @@ public final class WillWriter implements Wills.Publisher {
                     failure -> publishing.writeWill(will.user(), 2, will.key(), publication));
         }
         // A failure of these writes is only counted, because a retry would publish the will twice.
-        var unused = publishing.clearing().clear(will.user(), replaced, publication, stored);
+        var _ = publishing.clearing().clear(will.user(), replaced, publication, stored);
         EdgeLoop.watch(stored.handleAsync(
                 (ok, failure) -> {
                     if (failure != null && qos > 0 && !isPermanent(failure)) {

@@ -148,7 +148,7 @@ class LeaseClaimIT {
                                     run,
                                     before,
                                     () -> {
-                                        var unused = answers.send(answer);
+                                        var _ = answers.send(answer);
                                     },
                                     (loss, reason) -> {}));
                             return true;

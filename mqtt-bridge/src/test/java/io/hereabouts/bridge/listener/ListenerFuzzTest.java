@@ -196,7 +196,7 @@ class ListenerFuzzTest {
                 assertThat(events)
                         .filteredOn(event -> event.startsWith("closed"))
                         .hasSize(1);
-                assertThat(events.get(events.size() - 1)).startsWith("closed");
+                assertThat(events.getLast()).startsWith("closed");
             } else {
                 assertThat(events).isIn(List.of(), List.of("CONNECT"));
             }

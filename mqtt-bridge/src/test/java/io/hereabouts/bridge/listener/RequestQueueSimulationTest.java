@@ -269,7 +269,7 @@ class RequestQueueSimulationTest {
     }
 
     private Connection current() {
-        return connections.get(connections.size() - 1);
+        return connections.getLast();
     }
 
     /** Opens a new connection, and sends again what the edge has not answered (MQTT 5.0 §4.4). */

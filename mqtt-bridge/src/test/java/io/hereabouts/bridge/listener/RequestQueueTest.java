@@ -169,7 +169,7 @@ class RequestQueueTest {
 
     @Test
     void shouldEndATakeoverAtTheTimeoutAlthoughReadingStillPauses() {
-        var unused = edge.fillWriteBuffer();
+        var _ = edge.fillWriteBuffer();
         client.send(repeat(5_000, publish(0, 0)));
         ScriptedConnection next = edge.open(connect("c")).admit();
         assertThat(client.written()).isEmpty();
@@ -249,7 +249,7 @@ class RequestQueueTest {
 
     @Test
     void shouldShortenTheTimeoutOfAClosedQueueWhenTheClientConnectsToAnotherEdge() {
-        var unused = edge.fillWriteBuffer();
+        var _ = edge.fillWriteBuffer();
         ClientTransport transport = client.transport();
         client.send(publish(0, 0), DISCONNECT).socket.closeByClient();
 
@@ -275,7 +275,7 @@ class RequestQueueTest {
 
     @Test
     void shouldDropAQueueThatExceedsTheMemoryOfItsUser() {
-        var unused = edge.fillWriteBuffer();
+        var _ = edge.fillWriteBuffer();
         client.recordsPerMessage = 200;
         long share = edge.inboundMemory().available(client.publisher.user());
         edge.inboundMemory().add(client.publisher.user(), share);

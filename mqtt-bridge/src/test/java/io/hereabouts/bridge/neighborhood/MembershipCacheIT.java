@@ -105,7 +105,7 @@ class MembershipCacheIT {
     @SafeVarargs
     private static void write(KafkaProducer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]>... records) {
         for (ProducerRecord<byte[], byte[]> record : records) {
-            var unused = producer.send(record);
+            var _ = producer.send(record);
         }
     }
 

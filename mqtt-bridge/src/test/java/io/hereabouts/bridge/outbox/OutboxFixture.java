@@ -119,7 +119,7 @@ public final class OutboxFixture {
 
     /** Replaces the client's outbox by a stored one that has caught up, as after a crash with a later checkpoint. */
     public void restore(String client, StoredOutbox stored) throws UndecodableException {
-        var unused = outboxes.remove(Objects.requireNonNull(outboxes.of(client)));
+        var _ = outboxes.remove(Objects.requireNonNull(outboxes.of(client)));
         Outbox outbox = stored.restore(client, new LogPosition(EDGE, 1, new Watermarks()), outboxes);
         outbox.progress.catchingUp = false;
         outboxes.add(outbox);

@@ -89,7 +89,7 @@ class BackpressureSimulationTest {
             waits = inSocket >= 1;
             if (waits) {
                 pauses++;
-                var unused = publisher.awaitTurn(bytes).thenRun(() -> eventLoop.add(this::read));
+                var _ = publisher.awaitTurn(bytes).thenRun(() -> eventLoop.add(this::read));
             } else {
                 publisher.release();
             }

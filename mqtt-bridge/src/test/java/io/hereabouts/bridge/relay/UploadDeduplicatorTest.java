@@ -34,7 +34,7 @@ class UploadDeduplicatorTest {
 
     private CompletableFuture<Void> write() {
         writes.add(new CompletableFuture<>());
-        return writes.get(writes.size() - 1);
+        return writes.getLast();
     }
 
     @Test
@@ -42,7 +42,7 @@ class UploadDeduplicatorTest {
         Runnable uploadBoth = () -> {
             Map<SessionKey, UploadDeduplicator.Chain> connection = new HashMap<>();
             for (long sequence = 1; sequence <= 2; sequence++) {
-                var unused = uploads.write(connection, EPOCH, sequence, true, this::write);
+                var _ = uploads.write(connection, EPOCH, sequence, true, this::write);
             }
         };
         uploadBoth.run();
@@ -57,7 +57,7 @@ class UploadDeduplicatorTest {
 
     @Test
     void shouldAcknowledgeADuplicateWhenTheFirstIsWritten() {
-        var unused = upload(uploads, new HashMap<>(), EPOCH, 1);
+        var _ = upload(uploads, new HashMap<>(), EPOCH, 1);
 
         CompletableFuture<Void> duplicate = upload(uploads, new HashMap<>(), EPOCH, 1);
 
@@ -88,7 +88,7 @@ class UploadDeduplicatorTest {
 
     @Test
     void shouldShareWatermarksWithOtherEdgesButNotWithOtherUsers() {
-        var unused = upload(uploads, new HashMap<>(), EPOCH, 5);
+        var _ = upload(uploads, new HashMap<>(), EPOCH, 5);
         writes.get(0).complete(null);
         uploads.store((key, value) -> registry.apply(new ConsumerRecord<>("sessions", 0, 0, key.bytes(), value)));
         UploadDeduplicator other = new UploadDeduplicator(registry, InstantSource.system(), () -> {});
@@ -106,7 +106,7 @@ class UploadDeduplicatorTest {
         List<SessionKey> invented = LongStream.range(0, 100_050)
                 .mapToObj(epoch -> SessionKey.upload("intruder", epoch))
                 .toList();
-        var unused = uploads.write(new HashMap<>(), EPOCH, 5, false, () -> CompletableFuture.completedFuture(null));
+        var _ = uploads.write(new HashMap<>(), EPOCH, 5, false, () -> CompletableFuture.completedFuture(null));
         invented.forEach(
                 epoch -> uploads.write(connection, epoch, 1, false, () -> CompletableFuture.completedFuture(null))
                         .join());

@@ -356,7 +356,7 @@ class RetainedDeliveriesTest {
         edge.connect("slow");
         RecordingLink first = edge.reconnect("slow", loop);
         snapshot = numbered(0, 1_200);
-        var unused = serve(subscription("slow", HERE, 0, 0)).send();
+        var _ = serve(subscription("slow", HERE, 0, 0)).send();
         while (first.publishes().isEmpty()) {
             loop.remove().run();
         }
@@ -413,7 +413,7 @@ class RetainedDeliveriesTest {
         RecordingLink persistent = edge.reconnect("slow", writes);
         snapshot = numbered(0, 3);
 
-        var unused = serve(subscription("slow", HERE, 0, 0)).send();
+        var _ = serve(subscription("slow", HERE, 0, 0)).send();
         runLoop();
 
         assertThat(persistent.publishes()).isEmpty();

@@ -252,7 +252,7 @@ class RetainedMovesSimulationTest {
         Location from = locations.of(client);
         locations.put(client, LastLocation.pinned(somewhere()), now);
         edge.table().moved(client);
-        var unused = moves.clientMoved(client, from, CompletableFuture.completedFuture(null));
+        var _ = moves.clientMoved(client, from, CompletableFuture.completedFuture(null));
     }
 
     private void tick(long millis) {

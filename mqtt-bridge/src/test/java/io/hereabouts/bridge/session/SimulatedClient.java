@@ -304,7 +304,7 @@ final class SimulatedClient {
         }
 
         private void answer(CompletableFuture<Void> ready, Runnable packet) {
-            var unused = ready.thenRun(() -> {
+            var _ = ready.thenRun(() -> {
                 if (!closed) {
                     toClient.add(packet);
                 }

@@ -98,7 +98,7 @@ final class ChaosCrowd implements AutoCloseable {
                             .toArray(CompletableFuture<?>[]::new)));
         }
         if (size > 0) {
-            var unused = sender.scheduleWithFixedDelay(
+            var _ = sender.scheduleWithFixedDelay(
                     () -> {
                         if (!paused) {
                             sendTo(devices.get(random.nextInt(size)));
@@ -125,7 +125,7 @@ final class ChaosCrowd implements AutoCloseable {
                     Message message = new Message(1 + messages.size() % 2);
                     String payload = String.valueOf(messages.size());
                     messages.put(recipient.id + " " + payload, message);
-                    var unused = publisher
+                    var _ = publisher
                             .client
                             .publishAsync(recipient.topic(), message.qos, payload)
                             .thenAccept(ack -> {

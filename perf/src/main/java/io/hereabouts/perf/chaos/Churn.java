@@ -106,7 +106,7 @@ final class Churn implements AutoCloseable {
     }
 
     void start() {
-        var unused = thread.scheduleAtFixedRate(this::round, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleAtFixedRate(this::round, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the number of rounds that have succeeded so far. */

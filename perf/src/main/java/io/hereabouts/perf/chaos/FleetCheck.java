@@ -133,8 +133,7 @@ final class FleetCheck implements AutoCloseable {
                 NAMES.detect(),
                 DETECTION.words());
         MqttTestClient gateway = clients.add(roaming.connect("gateway", message -> {}, () -> {}));
-        var unused =
-                driver.scheduleWithFixedDelay(() -> drive(gateway), 0, 1_000 / fixesPerSecond, TimeUnit.MILLISECONDS);
+        var _ = driver.scheduleWithFixedDelay(() -> drive(gateway), 0, 1_000 / fixesPerSecond, TimeUnit.MILLISECONDS);
     }
 
     void pause(boolean paused) {

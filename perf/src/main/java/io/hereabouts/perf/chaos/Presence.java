@@ -178,7 +178,7 @@ final class Presence implements AutoCloseable {
     }
 
     static void publishOnline(String id, MqttTestClient client) {
-        var unused = client.publishAsync(state(id, ONLINE))
+        var _ = client.publishAsync(state(id, ONLINE))
                 .thenAcceptAsync(
                         ack -> {
                             // An edge may refuse the message while Kafka is unavailable.

@@ -105,13 +105,13 @@ final class RetainedChurn implements AutoCloseable {
             }
             MqttClients.await("publish a notice", client.async().publish(notice.build()));
         }
-        var unused = thread.scheduleAtFixedRate(() -> round(client), 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleAtFixedRate(() -> round(client), 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void round(MqttTestClient client) {
         var warning = retained(PREFIX + "warning-" + rounds.getAndIncrement())
                 .messageExpiryInterval(WARNING_EXPIRY.toSeconds());
-        var unused = client.publishAsync(warning.build())
+        var _ = client.publishAsync(warning.build())
                 .thenAccept(ack -> acknowledged.addAndGet(ack.code() < 0x80 ? 1 : 0));
     }
 
@@ -140,7 +140,7 @@ final class RetainedChurn implements AutoCloseable {
     /** Ends the rounds, and adds their figures to the result. The feed keeps its last items. */
     void finish(Result.Builder result) throws InterruptedException {
         thread.shutdown();
-        var unused = thread.awaitTermination(1, TimeUnit.MINUTES);
+        var _ = thread.awaitTermination(1, TimeUnit.MINUTES);
         double failed = 100.0 * (rounds.get() - acknowledged.get()) / Math.max(1, rounds.get());
         result.figure(Measurement.single("expiring messages, and ids in the feed", "", rounds.get()))
                 .limit(new Limit("expiring messages without acknowledgement", "%", 1, failed));
@@ -212,7 +212,7 @@ final class RetainedChurn implements AutoCloseable {
         })) {
             MqttClients.subscribe(client, PREFIX + "#", 1);
             // A live message follows all retained messages of the subscription.
-            var unused = client.publishAsync(PREFIX + "end", 1, "end");
+            var _ = client.publishAsync(PREFIX + "end", 1, "end");
             MqttClients.await("receive the retained messages of edge-" + edge, end);
         }
         return names;

@@ -79,8 +79,8 @@ final class BerlinMqttBenchmark extends Benchmark {
         result.figure(Measurement.single("matches per publication", "neighborhoods", matches(workload)));
         String prefix = BenchmarkRunId.random().prefix();
         List<PhysicalEntity> city = workload.city();
-        String ofLast = "{\"stages\": [{\"references\": [\""
-                + city.get(city.size() - 1).id() + "\"], \"categories\": [\"detector\"]}]}";
+        String ofLast =
+                "{\"stages\": [{\"references\": [\"" + city.getLast().id() + "\"], \"categories\": [\"detector\"]}]}";
         int publishers = Math.min(TinyWorld.MAX_DETECTORS, workload.publishers().size());
         try (StackFixture stack = StackFixture.open(new StackOptions(), progress);
                 TemporaryEntities world = TemporaryEntities.add(stack, prefix, city, ofLast);

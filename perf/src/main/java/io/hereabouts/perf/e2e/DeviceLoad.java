@@ -246,7 +246,7 @@ final class DeviceLoad implements AutoCloseable {
                             return retrying(attempt);
                         },
                         retry -> {
-                            var unused = loop.schedule(retry, BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
+                            var _ = loop.schedule(retry, BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
                         });
     }
 
@@ -279,7 +279,7 @@ final class DeviceLoad implements AutoCloseable {
 
     /** Starts a task on the event loop. If the task fails, the next {@link #await} throws. */
     private void start(Supplier<CompletableFuture<?>> task) {
-        var unused = CompletableFuture.completedFuture(task)
+        var _ = CompletableFuture.completedFuture(task)
                 .thenComposeAsync(same -> task.get(), loop)
                 .whenComplete((result, error) -> {
                     if (error != null) {

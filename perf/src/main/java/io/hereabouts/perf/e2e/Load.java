@@ -215,7 +215,7 @@ final class Load implements AutoCloseable {
         MeasuredBroker broker = brokers.get(number % brokers.size());
         LoadClient client = new LoadClient(loop, /* tls= */ null, listener);
         clients.add(client);
-        var unused = client.ended().thenAccept(reason -> failure = reason);
+        var _ = client.ended().thenAccept(reason -> failure = reason);
         return client.connect(
                 new InetSocketAddress(broker.address().host(), broker.address().port()),
                 /* source= */ null,
@@ -320,7 +320,7 @@ final class Load implements AutoCloseable {
             for (int n = from; n < to; n++) {
                 Publisher publisher = publishers.get(n % publishers.size());
                 byte[] payload = new PayloadHeader(round.number(), n, due.applyAsLong(n)).payload(plan.payload());
-                var unused = publisher
+                var _ = publisher
                         .client()
                         .publish(publisher.topic(), MqttQoS.valueOf(plan.qos()), publisher.properties(), payload)
                         .thenRun(round::acknowledge);
@@ -396,7 +396,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Waits for a {@link System#nanoTime}, more precisely than {@link Thread#sleep} of Java 17 can. */
+    /** Waits for a {@link System#nanoTime}, and returns at once if that time has passed. */
     private static void waitUntil(long nanos) throws InterruptedException {
         while (nanos - System.nanoTime() > 0) {
             LockSupport.parkNanos(nanos - System.nanoTime());

@@ -81,7 +81,7 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
                         new MqttDecoder(MAX_PACKET_BYTES),
                         MqttEncoder.INSTANCE,
                         this);
-        var unused = loop.register(channel);
+        var _ = loop.register(channel);
     }
 
     /** Returns a CONNECT packet without Keep Alive. It has Clean Start if the Session Expiry Interval is 0. */
@@ -110,7 +110,7 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
     /** Opens the TCP connection and sends the CONNECT. The future completes with the CONNACK. */
     CompletableFuture<LoadClient> connect(
             InetSocketAddress broker, @Nullable InetSocketAddress source, MqttConnectMessage connect) {
-        var unused = channel.connect(broker, source).addListener(opened -> {
+        var _ = channel.connect(broker, source).addListener(opened -> {
             if (opened.isSuccess()) {
                 send(connect);
             } else {
@@ -157,7 +157,7 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
                 .payload(Unpooled.wrappedBuffer(payload));
         if (qos == MqttQoS.AT_MOST_ONCE) {
             CompletableFuture<LoadClient> written = new CompletableFuture<>();
-            var unused = channel.writeAndFlush(packet.build()).addListener(write -> {
+            var _ = channel.writeAndFlush(packet.build()).addListener(write -> {
                 if (write.isSuccess()) {
                     written.complete(this);
                 } else {
@@ -259,7 +259,7 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
     }
 
     private void send(MqttMessage packet) {
-        var unused = channel.writeAndFlush(packet);
+        var _ = channel.writeAndFlush(packet);
     }
 
     private CompletableFuture<LoadClient> answer(int key) {
@@ -279,7 +279,7 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
     private void fail(String reason) {
         if (failure == null) {
             failure = new IOException(reason);
-            var unused = channel.close();
+            var _ = channel.close();
             answers.values().forEach(answer -> answer.completeExceptionally(failure));
             ended.complete(failure);
         }

@@ -163,8 +163,7 @@ final class RatesBenchmark extends Benchmark {
                 .toList();
         figures.forEach(result::figure);
         if (release != null) {
-            result.figure(Measurement.ratio(
-                    rate + "/s, up ÷ release: " + of, figures.get(0), figures.get(figures.size() - 1)));
+            result.figure(Measurement.ratio(rate + "/s, up ÷ release: " + of, figures.get(0), figures.getLast()));
         }
     }
 

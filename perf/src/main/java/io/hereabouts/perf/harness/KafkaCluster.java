@@ -174,7 +174,7 @@ public final class KafkaCluster implements AutoCloseable {
 
     /** Returns the most recent kill by {@link #killNext}, which must have been called before. */
     public Kill lastKill() {
-        return kills.get(kills.size() - 1);
+        return kills.getLast();
     }
 
     /**

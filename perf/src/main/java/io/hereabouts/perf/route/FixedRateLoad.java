@@ -50,7 +50,7 @@ final class FixedRateLoad implements AutoCloseable {
         while (!over && failure.get() == null) {
             long due = due();
             for (; n < due && !over; n++) {
-                var unused = producer.send(records.get((int) (n % records.size())), (ack, failed) -> {
+                var _ = producer.send(records.get((int) (n % records.size())), (ack, failed) -> {
                     if (failed == null) {
                         acknowledged.incrementAndGet();
                     } else {

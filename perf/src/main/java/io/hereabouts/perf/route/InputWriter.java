@@ -105,7 +105,7 @@ final class InputWriter implements AutoCloseable {
     }
 
     void send(ProducerRecord<byte[], byte[]> record) {
-        var unused = producer.send(record, (ack, failed) -> {
+        var _ = producer.send(record, (ack, failed) -> {
             if (failed != null) {
                 failure.compareAndSet(null, failed);
             }

@@ -53,7 +53,7 @@ record KafkaFixture(KafkaConnection connection, String prefix) {
         } catch (InterruptException e) {
             // Kafka's clients leave the interrupt flag set. It is cleared here, as is usual for an
             // InterruptedException.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             throw new InterruptedException("interrupted while measuring " + name);
         } catch (KafkaException | IllegalStateException | TimeoutException e) {
             throw new MeasurementException(name, e);

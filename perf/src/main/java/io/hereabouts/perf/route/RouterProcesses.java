@@ -68,7 +68,7 @@ final class RouterProcesses implements AutoCloseable {
             routers.add(Processes.startSmall("router", settings));
         }
         while (routers.size() > count) {
-            routers.remove(routers.size() - 1).stop();
+            routers.removeLast().stop();
         }
         for (ChildProcess router : routers) {
             Processes.awaitReady(router);

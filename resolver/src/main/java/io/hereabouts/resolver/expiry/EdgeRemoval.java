@@ -170,7 +170,7 @@ final class EdgeRemoval implements AutoCloseable {
         cleanUpSessions(edge);
         List<StoredInterest> found = StoredInterest.find(kafka, topics, edge);
         for (StoredInterest record : found) {
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     topics.interests(), record.partition(), record.key().array(), null));
         }
         producer.flush();
@@ -257,7 +257,7 @@ final class EdgeRemoval implements AutoCloseable {
         String topic = topics.deliveries(edge);
         long lost = undelivered(edge, topic);
         boolean isDeleted = deleteTopic(topic);
-        var unused = producer.send(new ProducerRecord<>(
+        var _ = producer.send(new ProducerRecord<>(
                 topics.sessions(), 0, SessionKey.checkpoint(edge.value()).bytes(), null));
         producer.flush();
         log.write(Keys.lease(edge), null);

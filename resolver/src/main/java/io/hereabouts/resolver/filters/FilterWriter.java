@@ -172,7 +172,7 @@ public final class FilterWriter implements AutoCloseable {
 
     private void send(ProducerRecord<byte[], byte[]> record, LongConsumer acknowledged, Consumer<Exception> failed) {
         try {
-            var unused = producer.send(record, (ack, failure) -> {
+            var _ = producer.send(record, (ack, failure) -> {
                 if (failure == null) {
                     acknowledged.accept(ack.offset());
                 } else {

@@ -159,7 +159,7 @@ public final class InterestProcessor implements FilterListener {
         DirectBatch direct = new DirectBatch();
         records.forEach(record -> process(record, direct));
         if (!direct.isEmpty() && epoch.mayWrite()) {
-            var unused = writer.perform(direct, epoch.offsets(), epoch::fail)
+            var _ = writer.perform(direct, epoch.offsets(), epoch::fail)
                     .await(BARRIER_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

@@ -132,7 +132,7 @@ final class ReplyWriter implements AutoCloseable {
             return;
         }
         try {
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topics.deliveries(reply.edge), 0, reply.key, Framing.encode(reply.record)),
                     (ack, failure) -> ended(reply, failure));
         } catch (KafkaException e) {

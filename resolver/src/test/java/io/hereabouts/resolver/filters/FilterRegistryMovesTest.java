@@ -267,7 +267,7 @@ class FilterRegistryMovesTest {
 
     private Reply join(String descriptor) throws Exception {
         perform(registry.join(SampleFilters.request(NeighborhoodId.ofCanonical(descriptor), 1), descriptor));
-        return replies.get(replies.size() - 1);
+        return replies.getLast();
     }
 
     private void put(String id, Geometry geometry) throws Exception {
@@ -299,6 +299,6 @@ class FilterRegistryMovesTest {
     }
 
     private StatusUpdate status() {
-        return statuses.get(statuses.size() - 1);
+        return statuses.getLast();
     }
 }

@@ -214,7 +214,7 @@ public final class AlarmCondition {
             long size = Math.max(message.size(), condition.readsGeofence ? EntityExpression.size(geofence) : 0);
             if (condition.readsProperties()) {
                 // The variable gets its value here, because CEL would turn an exception into a failed test.
-                var unused = message.find(Variables.PROPERTIES);
+                var _ = message.find(Variables.PROPERTIES);
                 size = Math.max(size, EntityExpression.size(message.entityProperties()));
             }
             return condition.passes() * Math.max(MIN_CHARGED_SIZE, size);

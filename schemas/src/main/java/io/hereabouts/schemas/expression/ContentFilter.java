@@ -176,7 +176,7 @@ public final class ContentFilter {
          */
         public void prepare(ContentFilter filter) {
             if (filter.readsPayload) {
-                var unused = variables.find("payload");
+                var _ = variables.find("payload");
             }
         }
 

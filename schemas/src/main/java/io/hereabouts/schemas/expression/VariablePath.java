@@ -56,7 +56,7 @@ record VariablePath(String variable, List<Object> steps, boolean isWholeExpressi
         CelConstant index = parent.call().args().get(1).constantOrDefault();
         return switch (index.getKind()) {
             case STRING_VALUE -> Optional.of(index.stringValue());
-            case INT64_VALUE -> Optional.of((int) Math.max(-1, Math.min(Integer.MAX_VALUE, index.int64Value())));
+            case INT64_VALUE -> Optional.of(Math.clamp(index.int64Value(), -1, Integer.MAX_VALUE));
             default -> Optional.empty();
         };
     }

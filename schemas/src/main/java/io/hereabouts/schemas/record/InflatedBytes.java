@@ -46,7 +46,7 @@ final class InflatedBytes {
         inflater = INFLATERS.get();
         inflater.reset();
         inflater.setInput(deflated);
-        piece = new byte[Math.min(LARGEST_PIECE, Math.max(SMALLEST_PIECE, USUAL_RATIO * deflated.length))];
+        piece = new byte[Math.clamp((long) USUAL_RATIO * deflated.length, SMALLEST_PIECE, LARGEST_PIECE)];
     }
 
     /**

@@ -16,7 +16,7 @@ public final class TrackedEntityBytes {
             return "";
         }
         AvroCursor cursor = new AvroCursor(framed, Framing.HEADER_BYTES);
-        var unusedLastHeard = cursor.nextLong();
+        var _ = cursor.nextLong();
         return StandardCharsets.UTF_8.decode(cursor.nextBytes()).toString();
     }
 }

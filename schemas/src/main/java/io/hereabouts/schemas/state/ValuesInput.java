@@ -127,7 +127,7 @@ public final class ValuesInput {
 
     /** Returns the input with the newest payload, with which the failure of an expression can be described. */
     public ContentFilter.Input newest() {
-        return merged().get(merged().size() - 1);
+        return merged().getLast();
     }
 
     private List<ContentFilter.Input> merged() {
@@ -168,7 +168,7 @@ public final class ValuesInput {
 
     /** Returns the newest of the fields with one name, merged with the older ones as far as all are objects. */
     private static Field newestOf(List<Field> oldestFirst) {
-        Field newest = oldestFirst.get(oldestFirst.size() - 1);
+        Field newest = oldestFirst.getLast();
         if (oldestFirst.size() == 1 || newest.json() == null || !newest.json().startsWith("{")) {
             return newest;
         }

@@ -60,7 +60,7 @@ final class AreaName {
 
     /** Returns the entity id or the category that the moving stage refers to, if it refers to exactly one. */
     private static String ofMovingStage(NeighborhoodDescriptor descriptor) {
-        Stage moving = descriptor.stages().get(descriptor.stages().size() - 1);
+        Stage moving = descriptor.stages().getLast();
         List<String> names = Stream.concat(
                         moving.references().stream()
                                 .map(each -> each instanceof Reference.ToEntity to

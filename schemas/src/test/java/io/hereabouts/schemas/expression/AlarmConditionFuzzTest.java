@@ -60,7 +60,7 @@ class AlarmConditionFuzzTest {
                 last = message.test(condition, geofence);
             }
             if (last == Verdict.FAILED) {
-                var unused = message.describeFailure(condition, geofence);
+                var _ = message.describeFailure(condition, geofence);
             }
         });
     }

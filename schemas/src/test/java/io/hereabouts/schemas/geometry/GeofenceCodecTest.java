@@ -126,7 +126,7 @@ class GeofenceCodecTest {
 
     @Test
     void shouldReadOwnTracks() {
-        assertThat(GeofenceCodec.readReport(SAMPLES.get(SAMPLES.size() - 1)))
+        assertThat(GeofenceCodec.readReport(SAMPLES.getLast()))
                 .contains(new GeofenceCodec.Report(
                         new ReportedLocation(new Location(13.4, 52.5), 12, OptionalLong.of(1_700_000_000_000L))));
         assertThat(GeofenceCodec.readReport("{\"_type\":\"lwt\"}")).isEmpty();

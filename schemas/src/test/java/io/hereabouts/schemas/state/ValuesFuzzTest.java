@@ -67,7 +67,7 @@ class ValuesFuzzTest {
                 String topic = Character.toString('a' + (step >> 1 & 3));
                 ByteBuffer payload = ByteBuffer.wrap((step & 1) == 0 ? even : odd);
                 long time = 1L + (step >> 3 & 31);
-                var unused = Values.shapeOf(topic, payload);
+                var _ = Values.shapeOf(topic, payload);
                 values = values.after(topic, payload, new Measured(time, 40));
                 check(values);
             }

@@ -543,8 +543,7 @@ class CommandsIT {
         TopicCatalogue topics = stack.wiring().topics();
         EdgeId gone = EdgeId.of("gone");
         try (EdgesLog edges = new EdgesLog(stack.wiring().kafka(), "gone", topics)) {
-            var unused =
-                    edges.write(Keys.lease(gone), Framing.encode(new EdgeLease("far", 1, 1, "run", "", 0L, "", false)));
+            var _ = edges.write(Keys.lease(gone), Framing.encode(new EdgeLease("far", 1, 1, "run", "", 0L, "", false)));
         }
         String heard = "edge gone on far, last heartbeat \\d+ s ago.*--without gone";
         String[] doctor = {"doctor", "--kafka", stack.kafkaServers(), "-p", "1", "--set", "router.edge-timeout=1s"};

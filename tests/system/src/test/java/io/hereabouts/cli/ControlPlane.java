@@ -133,7 +133,7 @@ final class ControlPlane implements AutoCloseable {
         String status = """
                 {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}""".formatted(phase, phase.equals("Running") ? "True" : "False", Instant.now());
         // The patch fails if a controller has deleted the pod in the meantime, and that is harmless.
-        var unused = run("kubectl", "-n", namespace, "patch", "pod", pod, "--subresource=status", "-p", status);
+        var _ = run("kubectl", "-n", namespace, "patch", "pod", pod, "--subresource=status", "-p", status);
     }
 
     private void serve(String... words) throws IOException {

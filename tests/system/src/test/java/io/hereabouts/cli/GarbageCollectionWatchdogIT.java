@@ -60,7 +60,7 @@ class GarbageCollectionWatchdogIT {
          * at once, loading them can take minutes on a busy machine.
          */
         private static void awaitFirstSample() {
-            var unused = Sample.take().hasThrashedSince(Sample.take());
+            var _ = Sample.take().hasThrashedSince(Sample.take());
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                             .anyMatch(thread -> thread.getThreadName().startsWith("hereabouts-gc-watchdog")

@@ -282,7 +282,7 @@ class OtherClusterIT {
     private void write(List<String> values) {
         try (OrderedProducer producer = new OrderedProducer(companyAdmin.producer("test"))) {
             for (String value : values) {
-                var unused = producer.send(new ProducerRecord<>("readings", bytes("1"), bytes(value)));
+                var _ = producer.send(new ProducerRecord<>("readings", bytes("1"), bytes(value)));
             }
             producer.flush();
         }

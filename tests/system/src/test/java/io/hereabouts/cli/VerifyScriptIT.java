@@ -28,7 +28,10 @@ class VerifyScriptIT {
 
         try (ShellCommand run = new ShellCommand("OSTYPE=" + os + " bash verify", home, environment)) {
             assertThat(run.awaitExit()).isOne();
-            assertThat(run.output()).containsPattern("(?s)" + advice).contains("Install Node.js 26").doesNotContain("Maven", "JDK");
+            assertThat(run.output())
+                    .containsPattern("(?s)" + advice)
+                    .contains("Install Node.js 26")
+                    .doesNotContain("Maven", "JDK");
         }
     }
 }

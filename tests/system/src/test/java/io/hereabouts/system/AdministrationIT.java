@@ -512,7 +512,7 @@ class AdministrationIT {
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> {
-                    var unused = http.sendAsync(
+                    var _ = http.sendAsync(
                                     request(port, request, "mallory", "guess " + UUID.randomUUID()),
                                     HttpResponse.BodyHandlers.discarding())
                             .thenAccept(answer -> isRefused.compareAndSet(false, answer.statusCode() == 429));

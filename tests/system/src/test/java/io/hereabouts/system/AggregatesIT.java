@@ -169,7 +169,7 @@ class AggregatesIT {
                 .map(each -> "('%s', %d, %d, %d)".formatted(each.detector, each.hour, each.vehicles, each.speed))
                 .collect(Collectors.joining(",", "CREATE TABLE reading (id, hour, vehicles, speed) AS VALUES ", "")));
         String moved = readings.get(0).detector;
-        String deleted = readings.get(readings.size() - 1).detector;
+        String deleted = readings.getLast().detector;
         for (int hour = 0; hour < hours; hour++) {
             int now = hour;
             readings.stream()

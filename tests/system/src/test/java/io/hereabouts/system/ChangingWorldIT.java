@@ -202,7 +202,7 @@ class ChangingWorldIT {
          */
         void publish(int number, EntityId entity) throws InterruptedException {
             inFlight.acquire();
-            var unused = client.publishAsync(topic, 1, String.valueOf(number), entity.value())
+            var _ = client.publishAsync(topic, 1, String.valueOf(number), entity.value())
                     .thenAccept(ack -> {
                         if (ack.refused()) {
                             failures.add("refused: " + number + " " + ack);

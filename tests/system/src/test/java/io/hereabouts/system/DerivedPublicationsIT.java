@@ -291,7 +291,7 @@ class DerivedPublicationsIT {
                 .applyWillPublish()
                 .send();
 
-        var unused = device.publishAsync(topic("feed"), 1, feedOf(250).replace("]", "," + fix("bike/a", 1) + "]"));
+        var _ = device.publishAsync(topic("feed"), 1, feedOf(250).replace("]", "," + fix("bike/a", 1) + "]"));
         await().until(() -> publicationsInKafka() > 0);
         device.blocking()
                 .disconnectWith()

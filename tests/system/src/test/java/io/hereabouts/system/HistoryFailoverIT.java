@@ -278,8 +278,7 @@ class HistoryFailoverIT {
                 assertThat(event.path("event").asText()).isEqualTo("cross");
             } else if (event.has("replayed")) {
                 List<HistoryInput.Fix> track = tracks.get(event.path("entity").asText());
-                Visit open = visit(
-                        event, "since", Optional.of(track.get(track.size() - 1).time()));
+                Visit open = visit(event, "since", Optional.of(track.getLast().time()));
                 visits.add(open);
                 if (event.path("event").asText().equals("exit")) {
                     visits.remove(open);

@@ -179,7 +179,7 @@ class HostileCustomerIT {
                         LONG_ID.formatted(1_000_000 + index).getBytes(UTF_8),
                         Framing.encode(new EntityState(now, fix, false, payloads, List.of(), List.of(), List.of())));
                 UserHeader.write(record.headers(), "user:evil");
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
         }
     }

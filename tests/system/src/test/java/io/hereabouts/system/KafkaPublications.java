@@ -56,7 +56,7 @@ public final class KafkaPublications implements AutoCloseable {
                 .setUserProperties(List.of())
                 .setPayload(ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)))
                 .build());
-        var unused = producer.send(
+        var _ = producer.send(
                 new ProducerRecord<>(topic, entity.getBytes(StandardCharsets.UTF_8), value),
                 (metadata, failure) -> ack.complete(failure == null));
         return ack;

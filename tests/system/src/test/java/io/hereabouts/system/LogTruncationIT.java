@@ -140,7 +140,7 @@ class LogTruncationIT {
         MqttTestClient after = client(stack, "subscriber");
         assertThat(after.resumeSession(EXPIRY)).isTrue();
 
-        await().until(() -> after.payloads().contains(sent.get(sent.size() - 1)));
+        await().until(() -> after.payloads().contains(sent.getLast()));
         assertThat(after.payloads()).containsAll(sent);
         assertThat(after.received()).anyMatch(LogTruncationIT::reportsLoss);
     }
@@ -264,7 +264,7 @@ class LogTruncationIT {
     private void writeProbes(String topic, int count) {
         try (var producer = new KafkaProducer<byte[], byte[]>(cluster.kafka.producer("test"))) {
             for (int i = 0; i < count; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, Keys.probe(), null));
+                var _ = producer.send(new ProducerRecord<>(topic, Keys.probe(), null));
             }
         }
     }

@@ -49,7 +49,7 @@ class MonitoringPagesTest {
     @Test
     void shouldListTheRefusalReasons() {
         var registry = new SimpleMeterRegistry();
-        var unused = new EdgeMetrics(EdgeId.of("edge"), registry);
+        var _ = new EdgeMetrics(EdgeId.of("edge"), registry);
         Map<String, Set<String>> byPacket = new TreeMap<>();
         for (Counter counter : registry.get("hereabouts.edge.refused").counters()) {
             byPacket.computeIfAbsent(counter.getId().getTag("packet"), packet -> new TreeSet<>())

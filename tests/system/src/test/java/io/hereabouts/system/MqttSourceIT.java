@@ -556,7 +556,7 @@ class MqttSourceIT {
     /** Starts a proxy that changes the protocol version 5 to 6, which Mosquitto refuses as an old broker refuses 5. */
     private int withoutMqtt5(int port) throws IOException {
         ServerSocket server = cluster.add(new ServerSocket(0, 10, InetAddress.getLoopbackAddress()));
-        var unused = Background.run(() -> {
+        var _ = Background.run(() -> {
             while (!server.isClosed()) {
                 try (Socket client = server.accept();
                         Socket broker = new Socket(server.getInetAddress(), port)) {

@@ -83,7 +83,7 @@ final class NumberPublishers {
                             .until(() -> stopped.get() || subscribers.get() >= turn);
                 }
                 sent.incrementAndGet(sensor);
-                var unused = publisher
+                var _ = publisher
                         .send(publication(topic, 1, String.valueOf(number), "sensor/" + sensor)
                                 .retain(true)
                                 .build())

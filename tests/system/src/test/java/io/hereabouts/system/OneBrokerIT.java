@@ -228,7 +228,7 @@ class OneBrokerIT {
         for (int i = 0; i < 30; i++) {
             MqttTestClient node = edges.client(edges.east.port(), "node " + i);
             for (String type : types) {
-                var unused = node.publishAsync("spBv1.0/" + topic + "/" + type + "/" + i, qos.getCode(), type);
+                var _ = node.publishAsync("spBv1.0/" + topic + "/" + type + "/" + i, qos.getCode(), type);
             }
         }
 

@@ -92,9 +92,7 @@ class PartitionExpansionIT {
 
         // The stack restarts with settings that still specify one partition.
         try (Load load = new Load(cluster.startStack(List.of()).mqttPort())) {
-            assertThat(now())
-                    .isEqualTo(Generations.only(
-                            new Generation(1 + PARTITIONS.size(), PARTITIONS.get(PARTITIONS.size() - 1))));
+            assertThat(now()).isEqualTo(Generations.only(new Generation(1 + PARTITIONS.size(), PARTITIONS.getLast())));
             load.verify();
         }
     }

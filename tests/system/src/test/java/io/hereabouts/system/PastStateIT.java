@@ -111,7 +111,7 @@ class PastStateIT {
                 Position position = new Position(
                         bus.path("id").asText(),
                         Instant.parse(bus.at("/properties/eventTime").asText()),
-                        speeds.get(speeds.size() - 1).asDouble(),
+                        speeds.getLast().asDouble(),
                         bus.at("/geometry/coordinates/0").asDouble(),
                         bus.at("/geometry/coordinates/1").asDouble());
                 assertThat(found.put(position.bus, position)).isNull();

@@ -124,7 +124,7 @@ class RetainedClearingIT {
         retain(van, "gps/all", "");
         assertThat(retained("gps/all")).containsExactlyInAnyOrder("{\"id\":8}", "trailer");
 
-        var unused = device.publishAsync(message("gps/all", "{\"id\":9}"));
+        var _ = device.publishAsync(message("gps/all", "{\"id\":9}"));
         retain(device, "gps/all", "");
         assertThat(retained("gps/all")).isEmpty();
     }

@@ -142,7 +142,7 @@ class RetainedExpiryIT {
     private void send(String topic, byte @Nullable [] value) {
         byte[] key = keyOf(topic);
         var position = new SourcePosition(1, 0, offset++);
-        var unused = producer.send(
+        var _ = producer.send(
                 new ProducerRecord<>(cluster.topics.retained(), partitionOf(key), key, value, position.headers()));
     }
 

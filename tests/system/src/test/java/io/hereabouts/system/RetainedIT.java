@@ -322,7 +322,7 @@ class RetainedIT {
                                 .retain(true)
                                 .build()));
                         if (round % 3 == 0) {
-                            all.get(all.size() - 1).join();
+                            all.getLast().join();
                         }
                     }
                     all.forEach(CompletableFuture::join);

@@ -348,7 +348,7 @@ class SharedSubscriptionIT {
                         .start()))
                 .process();
         List<String> lines = new CopyOnWriteArrayList<>();
-        var unused = Background.run(() -> mosquitto.inputReader().lines().forEach(lines::add));
+        var _ = Background.run(() -> mosquitto.inputReader().lines().forEach(lines::add));
         await().atMost(SOON).until(() -> lines.stream().anyMatch(line -> line.startsWith("Subscribed")));
         GroupMember member =
                 member(stack.west, "real-west", 0).subscribe(shared + "/#", 1, GroupMember.ELSEWHERE, "real");

@@ -161,7 +161,7 @@ class SlowKafkaIT {
         CompletableFuture<Ack> held = subscriber.publish(publisher, "publisher");
         CompletableFuture<Ack> once = subscriber.publish(exact, "exact", 2, 100);
         for (int i = 0; i < FLOOD; i++) {
-            var unused = subscriber.publish(flood, "flood", 0, LARGE);
+            var _ = subscriber.publish(flood, "flood", 0, LARGE);
         }
 
         await().until(() ->
@@ -227,7 +227,7 @@ class SlowKafkaIT {
         assertThat(client.publishAsync("plain", 1, "x").join().code()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(client.isConnected()).as("refused by a PUBACK").isTrue();
         double before = dropped("refused");
-        var unused = subscriber.publish(client, name, 0, 100);
+        var _ = subscriber.publish(client, name, 0, 100);
         await().until(() -> dropped("refused") == before + 1);
         assertThat(NotReady.reasons(health)).anyMatch(reason -> reason.startsWith("edge: Kafka does not answer"));
     }

@@ -104,7 +104,7 @@ final class TownModel {
 
     /** Returns the message from which the age of an entity counts. */
     static Message measurement(List<Message> messages) {
-        return lastFix(messages).orElse(messages.get(messages.size() - 1));
+        return lastFix(messages).orElse(messages.getLast());
     }
 
     private static Optional<Message> lastFix(List<Message> messages) {

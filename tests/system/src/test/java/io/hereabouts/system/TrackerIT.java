@@ -367,8 +367,8 @@ class TrackerIT {
         String hourAgo = Timestamps.format(System.currentTimeMillis() - 3_600_000);
 
         phone.publish("trips/phone", AT_LEAST_ONCE, "{}", "entity", "phone/1");
-        var unused = phone.publishAsync("hereabouts/location", 1, "POINT (20 20)");
-        unused = phone.publishAsync(
+        var _ = phone.publishAsync("hereabouts/location", 1, "POINT (20 20)");
+        var _ = phone.publishAsync(
                 MqttPackets.message("trips/phone", AT_LEAST_ONCE, "old", "entity", "phone/1", "event-time", hourAgo));
         phone.publish("trips/phone", AT_LEAST_ONCE, "new", "entity", "phone/1");
 

@@ -123,7 +123,7 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
                     .orElseThrow(() -> new IllegalStateException("Kafka topic " + topics.contributions()
                             + " is missing; create it with 'hereabouts topics init'"));
             // Kafka Streams would create the changelog too, but gives up if a topic policy refuses its tuning.
-            var unused = admin.create(List.of(new TopicSpec(
+            var _ = admin.create(List.of(new TopicSpec(
                     changelog, partitions, topics.trackerChangelog().settings())));
         }
         // The contributions are on disk, because their number is that of the entities times their places.

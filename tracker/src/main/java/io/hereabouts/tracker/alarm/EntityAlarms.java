@@ -92,7 +92,7 @@ public final class EntityAlarms {
         changed |= open.hasChanged();
         List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
         if (!spans.isEmpty()) {
-            ReplayedAlarms newest = spans.remove(spans.size() - 1);
+            ReplayedAlarms newest = spans.removeLast();
             Place place = where.replayedAt(rule, newest.getTime(), null);
             OpenAlarms ofSpan = openReplayed(name, newest, newest.getTime(), place);
             change.apply(rule, ofSpan);
@@ -179,7 +179,7 @@ public final class EntityAlarms {
 
     private static List<OpenAlarm> newestReplayed(AlarmTrack track) {
         List<ReplayedAlarms> spans = track.getReplayed();
-        return spans.isEmpty() ? List.of() : spans.get(spans.size() - 1).getAlarms();
+        return spans.isEmpty() ? List.of() : spans.getLast().getAlarms();
     }
 
     /**

@@ -81,6 +81,6 @@ final class TestedState {
     }
 
     private static StatePayload last(List<StatePayload> payloads) {
-        return payloads.get(payloads.size() - 1);
+        return payloads.getLast();
     }
 }

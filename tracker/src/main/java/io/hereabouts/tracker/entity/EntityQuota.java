@@ -153,7 +153,7 @@ public final class EntityQuota {
     /** Counts a task that has opened (1) or closed (-1). Takes time in proportion to the number of owners. */
     synchronized void addTasks(int added) {
         tasks += added;
-        number.resize(((long) maxEntities * tasks + partitions - 1) / partitions);
+        number.resize(Math.ceilDiv((long) maxEntities * tasks, partitions));
     }
 
     /** Counts entities that a task has stored or, if the usage is negative, no longer has. */

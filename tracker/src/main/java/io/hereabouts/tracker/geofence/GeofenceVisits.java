@@ -329,13 +329,13 @@ public final class GeofenceVisits {
 
     /** Emits an enter or an exit that a fix would have caused, if the hysteresis had not hidden it. */
     void report(Event event, GeofenceCollection collection, CollectionVisit visit, StateFix fix) {
-        var unused = emit(event, detects(collection, event), collection.rule().name(), visit, fix.getTime(), fix);
+        var _ = emit(event, detects(collection, event), collection.rule().name(), visit, fix.getTime(), fix);
     }
 
     /** Ends the visits of a track only in the history, at the time of the entity's latest fix. */
     public void exitInHistory(CollectionTrack track, StateFix latest) {
         for (CollectionVisit visit : track.getVisits()) {
-            var unused = emit(
+            var _ = emit(
                     Event.EXIT,
                     /* isDetected= */ false,
                     track.getCollection(),
@@ -367,7 +367,7 @@ public final class GeofenceVisits {
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
             // the enter and exit events. An outage delays the event, but does not change its time.
             long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(rule, visit);
-            var unused = emit(Event.DWELL, /* isDetected= */ true, track.getCollection(), visit, time, track.getFix());
+            var _ = emit(Event.DWELL, /* isDetected= */ true, track.getCollection(), visit, time, track.getFix());
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
         return withVisits(track, after);

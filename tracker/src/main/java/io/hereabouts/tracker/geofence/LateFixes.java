@@ -212,7 +212,7 @@ public final class LateFixes {
         // The live trip has already ended the visits to the geofences that were removed meanwhile.
         late.events().clear();
         try {
-            var unused = trip.apply(fix, topic);
+            var _ = trip.apply(fix, topic);
         } catch (TooComplexException e) {
             LOG.warn("Ignoring a late fix of {}: {}", fix.thing(), e.getMessage());
             return null;

@@ -163,7 +163,7 @@ public final class MovingGeofences {
     void forget(String entity, long appendedAt) {
         Trail trail = trails.get(entity);
         if (trail != null && !trail.last().isForgotten()) {
-            var unused = trail.add(Position.forgotten(appendedAt));
+            var _ = trail.add(Position.forgotten(appendedAt));
             entities.onForgotten(appendedAt);
         }
     }
@@ -262,8 +262,8 @@ public final class MovingGeofences {
                 center.expandToInclude(previous.lon(), previous.lat());
             }
             for (Envelope box : NearBoxes.around(center, metres)) {
-                if (!boxes.isEmpty() && boxes.get(boxes.size() - 1).intersects(box)) {
-                    boxes.get(boxes.size() - 1).expandToInclude(box);
+                if (!boxes.isEmpty() && boxes.getLast().intersects(box)) {
+                    boxes.getLast().expandToInclude(box);
                 } else {
                     boxes.add(box);
                 }

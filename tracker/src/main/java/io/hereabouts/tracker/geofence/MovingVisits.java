@@ -228,7 +228,7 @@ final class MovingVisits {
         for (CollectionVisit visit : track.getVisits()) {
             if (endOf(visit.getGeofence(), uptime) <= uptime.until()) {
                 ended.add(visit.getGeofence());
-                var unused = freeze(visit.getGeofence(), uptime.until(), position -> !position.isForgotten());
+                var _ = freeze(visit.getGeofence(), uptime.until(), position -> !position.isForgotten());
             }
         }
         int firstEvent = visits.events().size();

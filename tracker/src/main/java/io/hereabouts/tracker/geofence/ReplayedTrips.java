@@ -47,7 +47,7 @@ public final class ReplayedTrips {
             return false;
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        var unused = trip.apply(reported, topic);
+        var _ = trip.apply(reported, topic);
         if (before != null) {
             // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
             trips.set(index, recorded(before));
@@ -114,7 +114,7 @@ public final class ReplayedTrips {
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */
     public @Nullable ReplayedTrip newest() {
-        return trips.isEmpty() ? null : trips.get(trips.size() - 1);
+        return trips.isEmpty() ? null : trips.getLast();
     }
 
     public boolean hasChanged() {

@@ -57,7 +57,7 @@ final class Trail {
             double north = to.lat() - from.lat();
             return new Position(
                     Math.IEEEremainder(lon + fraction * east, 360),
-                    Math.max(-90, Math.min(90, lat + fraction * north)),
+                    Math.clamp(lat + fraction * north, -90, 90),
                     time,
                     since,
                     previous);
@@ -117,7 +117,7 @@ final class Trail {
     }
 
     synchronized Position last() {
-        return positions.get(positions.size() - 1);
+        return positions.getLast();
     }
 
     /** Returns the position at a time, however old it was then; null if the trail begins later. */

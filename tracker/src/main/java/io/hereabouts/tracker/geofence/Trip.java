@@ -76,7 +76,7 @@ public final class Trip {
                 changed |= after.getVisits().size() != track.getVisits().size();
                 all.set(after);
             } else if (collection != null || rules.hasRemoved(track.getCollection()) || hasLeftMoving(track)) {
-                var unused = visits.exitRemoved(track, id -> true, last);
+                var _ = visits.exitRemoved(track, id -> true, last);
                 all.remove();
                 changed = true;
             }

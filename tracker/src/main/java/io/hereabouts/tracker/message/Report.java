@@ -59,7 +59,7 @@ public record Report(
         try {
             String entity = EntityId.of(new String(key, StandardCharsets.UTF_8)).value();
             Publication publication = Framing.decode(value, Publication.class);
-            var unused = TopicName.parse(publication.getTopic());
+            var _ = TopicName.parse(publication.getTopic());
             Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
             Report report = new Report(
                     entity,

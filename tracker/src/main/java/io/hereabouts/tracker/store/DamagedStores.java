@@ -77,7 +77,7 @@ public final class DamagedStores {
      * Notes that Kafka Streams has stopped without a failure. If that fails, the next start only rebuilds the stores.
      */
     public static void markClosed(Path application) {
-        var unused = application.resolve(OPEN).toFile().delete();
+        var _ = application.resolve(OPEN).toFile().delete();
     }
 
     private static void verify(Path store) throws RocksDBException, IOException {

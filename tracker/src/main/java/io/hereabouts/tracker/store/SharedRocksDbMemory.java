@@ -30,7 +30,7 @@ public final class SharedRocksDbMemory implements RocksDBConfigSetter {
 
     @Override
     public void setConfig(String storeName, Options options, Map<String, Object> settings) {
-        var unused = share(options, (BlockBasedTableConfig) options.tableFormatConfig());
+        var _ = share(options, (BlockBasedTableConfig) options.tableFormatConfig());
     }
 
     private static Options share(Options options, BlockBasedTableConfig table) {

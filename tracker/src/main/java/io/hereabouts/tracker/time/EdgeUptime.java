@@ -59,8 +59,7 @@ final class EdgeUptime {
 
     /** Returns whether the current uptime ends at least a minute before or after the last checkpoint. */
     boolean isCheckpointDue(List<UptimePeriod> checkpoint) {
-        long until =
-                checkpoint.isEmpty() ? 0 : checkpoint.get(checkpoint.size() - 1).getUntil();
+        long until = checkpoint.isEmpty() ? 0 : checkpoint.getLast().getUntil();
         return Math.abs(current.until() - until) >= CHECKPOINT_INTERVAL;
     }
 }

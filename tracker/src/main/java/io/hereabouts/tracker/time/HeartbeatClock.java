@@ -98,7 +98,7 @@ public final class HeartbeatClock implements TimerClock, AutoCloseable {
             checkedAt = System.nanoTime();
         }
         if (edges.isCheckpointDue(log.registry().uptime())) {
-            var unused = log.write(EdgeRegistry.uptimeKey(), Framing.encode(new UptimeCheckpoint(latest.periods())));
+            var _ = log.write(EdgeRegistry.uptimeKey(), Framing.encode(new UptimeCheckpoint(latest.periods())));
         }
     }
 

@@ -250,7 +250,7 @@ final class Requests implements AutoCloseable {
         public void onContent(Response response, ByteBuffer content) {
             bytes += content.remaining();
             if (bytes > MAX_ANSWER_BYTES) {
-                var unused = response.abort(new IOException("The answer is too long"));
+                var _ = response.abort(new IOException("The answer is too long"));
             }
         }
 

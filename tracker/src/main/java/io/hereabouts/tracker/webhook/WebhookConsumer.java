@@ -170,7 +170,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
             if (next.offset() != position) {
                 reader.seek(partition, next);
                 // This validates the position now. Otherwise the partition would miss the next fetch.
-                var unused = consumer.position(partition);
+                var _ = consumer.position(partition);
             }
         });
         startPausedPartitions();

@@ -87,7 +87,7 @@ final class WebhookTransport implements AutoCloseable {
     /** Sends a test event once, in the background, and answers the request that has this key. */
     void test(WebhookRule rule, byte[] key) {
         WebhookEvent event = WebhookEvent.test(new String(key, StandardCharsets.UTF_8), System.currentTimeMillis());
-        var unused = CompletableFuture.completedFuture(event)
+        var _ = CompletableFuture.completedFuture(event)
                 .thenComposeAsync(test -> requests.post(rule, test), threads)
                 .thenApply(outcome -> new WebhookTestResult(
                         outcome.kind() == AttemptOutcome.Kind.DELIVERED, outcome.status(), outcome.detail()))
@@ -106,7 +106,7 @@ final class WebhookTransport implements AutoCloseable {
                 .thenComposeAsync(
                         toWrite -> {
                             CompletableFuture<Object> stored = new CompletableFuture<>();
-                            var unused = producer.send(toWrite, (metadata, e) -> {
+                            var _ = producer.send(toWrite, (metadata, e) -> {
                                 if (e == null) {
                                     stored.complete(metadata);
                                 } else {

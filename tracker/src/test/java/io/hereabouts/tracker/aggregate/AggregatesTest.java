@@ -293,7 +293,7 @@ class AggregatesTest {
         tracker.publish("garage/1", tracker.replayed(0.2, 1.5, time).setPayload(UTF_8.encode("{\"free\": 5}")));
 
         assertThat(results()).containsEntry("district/west", "{free:5,members:2,reporting:1}");
-        Publication result = published.get(published.size() - 1);
+        Publication result = published.getLast();
         assertThat(ReplayedProperty.isIn(result, UserPropertyNames.DEFAULT)).isTrue();
         assertThat(result.getEventTime()).isEqualTo(time);
         assertThat(tracker.states())
@@ -377,7 +377,7 @@ class AggregatesTest {
         tracker.pass(Duration.ofHours(1));
         pass(10);
         assertThat(results()).containsEntry("district/west", "{members:0,reporting:0}");
-        assertThat(published.get(published.size() - 1).getUserProperties()).isEmpty();
+        assertThat(published.getLast().getUserProperties()).isEmpty();
         assertThat(tracker.eventTopics()).noneMatch(topic -> topic.startsWith("none/"));
     }
 

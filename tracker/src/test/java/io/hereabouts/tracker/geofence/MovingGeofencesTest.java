@@ -327,7 +327,7 @@ class MovingGeofencesTest {
         move("worker/7", 30);
 
         tracker.passWithBacklog(Duration.ofMinutes(3));
-        var unused = tracker.resolver.rules().geofences().moving().startAt(tracker.now());
+        var _ = tracker.resolver.rules().geofences().moving().startAt(tracker.now());
         run(1);
 
         assertThat(events()).containsExactly("worker/7 dwell truck/1 30.0");

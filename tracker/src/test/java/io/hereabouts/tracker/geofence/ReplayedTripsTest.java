@@ -101,7 +101,7 @@ class ReplayedTripsTest {
         van();
 
         List<Publication> records = tracker.eventRecords();
-        Publication last = records.get(records.size() - 1);
+        Publication last = records.getLast();
         assertThat(last.getTopic()).isEqualTo(TrackerTopics.VISITS + "sites/exit/site/depot");
         assertThat(payload(last).path("time").asText()).isEqualTo("2024-05-01T08:03:00Z");
         assertThat(van().getGeofences()).hasSize(1);

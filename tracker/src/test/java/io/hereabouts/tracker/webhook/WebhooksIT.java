@@ -142,7 +142,7 @@ class WebhooksIT {
         List<Future<RecordMetadata>> written =
                 ids.stream().map(id -> write(partition, id)).toList();
         producer.commitTransaction();
-        return written.get(written.size() - 1).get();
+        return written.getLast().get();
     }
 
     /** Returns the ids of events that need more memory than a partition has. */

@@ -110,9 +110,7 @@ final class StreetNetwork {
             }
         }
         List<Section> route = new ArrayList<>();
-        for (Coordinate at = to;
-                !at.equals(from);
-                at = route.get(route.size() - 1).from()) {
+        for (Coordinate at = to; !at.equals(from); at = route.getLast().from()) {
             route.add(Objects.requireNonNull(reachedBy.get(at)));
         }
         Collections.reverse(route);

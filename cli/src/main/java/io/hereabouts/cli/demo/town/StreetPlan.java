@@ -150,7 +150,7 @@ final class StreetPlan {
                 && line.getEndPoint().isWithinDistance(limits, 1)) {
             return false;
         }
-        streets.add(new Street(names.remove(names.size() - 1), Kind.RESIDENTIAL, line));
+        streets.add(new Street(names.removeLast(), Kind.RESIDENTIAL, line));
         Plane.faces(StreetNetwork.split(List.of(area.getExteriorRing(), line))).forEach(this::divide);
         return true;
     }

@@ -97,7 +97,7 @@ class TownTest {
     void shouldDriveBusesOnStreetsWithoutJumps(Town town) {
         IndexedFacetDistance streets = new IndexedFacetDistance(inMetres(town, "road"));
         for (BusLine line : town.busLines()) {
-            Geometry before = inMetres(line.trip().get(line.trip().size() - 1));
+            Geometry before = inMetres(line.trip().getLast());
             for (Report report : line.trip()) {
                 Geometry now = inMetres(report);
                 assertThat(streets.distance(now)).isCloseTo(0, within(0.1));
@@ -123,7 +123,7 @@ class TownTest {
                         .isNotEmpty()
                         .allMatch(halt -> inMetres(halt).isWithinDistance(TO_METRES.transform(stop.geometry()), 10)));
         assertThat(town.busLines())
-                .map(line -> inMetres(line.trip().get(line.trip().size() - 1)))
+                .map(line -> inMetres(line.trip().getLast()))
                 .allMatch(inMetres(town, "site/depot")::contains);
     }
 

@@ -140,7 +140,7 @@ public final class EntityCheckingSink implements PublicationSink {
 
     private void check() {
         try {
-            var unused = lastPublicationSent.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = lastPublicationSent.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
             List<Sent> first = List.copyOf(sample);
             if (first.stream().noneMatch(Sent::isLocated)) {
                 compareWithWorld(first);

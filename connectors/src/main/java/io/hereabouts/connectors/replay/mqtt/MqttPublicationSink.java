@@ -157,7 +157,7 @@ public final class MqttPublicationSink implements PublicationSink {
     private void connected() {
         connected = true;
         if (closing) {
-            var unused = client.disconnect();
+            var _ = client.disconnect();
         } else if (!lost.isEmpty()) {
             lost = "";
             LOG.warn("Reconnected to {}; resending unacknowledged publications", edge);
@@ -200,7 +200,7 @@ public final class MqttPublicationSink implements PublicationSink {
         if (permits.availablePermits() == window - 1) {
             progressed();
         }
-        var unused = client.publish(publish(entity, publication))
+        var _ = client.publish(publish(entity, publication))
                 .whenComplete((result, e) -> completed(entity, publication, result, e));
     }
 

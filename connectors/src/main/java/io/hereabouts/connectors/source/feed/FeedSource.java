@@ -133,7 +133,7 @@ final class FeedSource implements Connector {
                 do {
                     Poll usable = feedProblem == null ? last : null;
                     long untilDue = usable == null ? Long.MAX_VALUE : MILLISECONDS.toNanos(publish(usable));
-                    var unused = ruleChanges.tryAcquire(Math.min(untilDue, nextPoll - System.nanoTime()), NANOSECONDS);
+                    var _ = ruleChanges.tryAcquire(Math.min(untilDue, nextPoll - System.nanoTime()), NANOSECONDS);
                 } while (nextPoll - System.nanoTime() > 0);
             }
         } catch (InterruptedException closed) {

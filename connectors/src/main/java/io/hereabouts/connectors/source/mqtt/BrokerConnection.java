@@ -81,7 +81,7 @@ record BrokerConnection(
     private static CompletableFuture<?> subscribeInOrder(Mqtt5AsyncClient client, List<TopicFilter> filters) {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         for (TopicFilter filter : filters) {
-            last = last.thenCompose(unused -> client.subscribeWith()
+            last = last.thenCompose(_ -> client.subscribeWith()
                     .topicFilter(filter.value())
                     .qos(MqttQos.AT_LEAST_ONCE)
                     .retainAsPublished(true)

@@ -163,7 +163,7 @@ final class EdgeForwarder {
             return SETTLED;
         }
         boolean isAlone = toSendAlone.get() > 0;
-        int cost = isAlone ? WINDOW_BYTES : Math.min(WINDOW_BYTES, Math.max(MIN_BYTES, size));
+        int cost = isAlone ? WINDOW_BYTES : Math.clamp(size, MIN_BYTES, WINDOW_BYTES);
         window.acquireUninterruptibly(cost);
         if (interruption.isDone()) {
             window.release(cost);

@@ -144,7 +144,7 @@ final class MqttSource implements Connector {
             forwarder.awaitAnswers(CLOSE_TIMEOUT);
             awaitClosed(edge.disconnect());
             awaitClosed(broker.disconnect().get());
-            var unused = loop.shutdownGracefully();
+            var _ = loop.shutdownGracefully();
         }
     }
 

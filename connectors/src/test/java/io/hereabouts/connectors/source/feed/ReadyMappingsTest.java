@@ -45,7 +45,7 @@ class ReadyMappingsTest {
         fit("{\"last_updated\": 1709288100, \"data\": {\"" + list + "\": [" + item + "]}}");
 
         assertThat(out.get(0)).startsWith("The ready rule 'GBFS 2 and 3");
-        assertThat(out.get(out.size() - 1)).contains(" entity=" + sample);
+        assertThat(out.getLast()).contains(" entity=" + sample);
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ class ReadyMappingsTest {
 
         ReadyMappings.fitting(feed.build().toByteArray(), POLLED_AT, out::add);
 
-        assertThat(out.get(out.size() - 1)).contains("time=2024-03-01T10:30:00Z {\"speed\":null");
+        assertThat(out.getLast()).contains("time=2024-03-01T10:30:00Z {\"speed\":null");
     }
 
     @ParameterizedTest
@@ -126,7 +126,7 @@ class ReadyMappingsTest {
             FeedListing.of(mapping, answer, now).items().values().forEach(item -> fingerprints.add(item.fingerprint()));
         }
 
-        assertThat(out.get(out.size() - 1)).contains("time=2024-03-01T10:15:00");
+        assertThat(out.getLast()).contains("time=2024-03-01T10:15:00");
         assertThat(fingerprints).as("a new time of the poll is no change").hasSize(1);
     }
 
@@ -139,7 +139,7 @@ class ReadyMappingsTest {
         ReadyMappings.fitting(night.build().toByteArray(), 0, out::add);
 
         assertThat(out.get(out.size() - 2)).isEqualTo("The feed lists no items at present.");
-        assertThat(out.get(out.size() - 1)).contains("has alerts of GTFS Realtime", "expects vehicle positions");
+        assertThat(out.getLast()).contains("has alerts of GTFS Realtime", "expects vehicle positions");
     }
 
     @Test
@@ -216,7 +216,7 @@ class ReadyMappingsTest {
         fit(answer);
         RowMapping saved = RowMapping.parseForFeed(String.join("\n", out.subList(1, out.size() - 2)));
 
-        assertThat(out.get(out.size() - 1))
+        assertThat(out.getLast())
                 .isEqualTo("  readings/feature/r1 entity=feature/r1 location=8.5,49.0 {\"id\":\"r1\",\"lanes\":2}");
         assertThat(FeedListing.of(saved, answer.getBytes(UTF_8), 0).items().keySet())
                 .containsExactly(new RetainedKey("readings/feature/r1", "feature/r1"));
@@ -257,7 +257,7 @@ class ReadyMappingsTest {
 
     private String lastSample(String answer) throws ConnectorException {
         ReadyMappings.fitting(answer.getBytes(UTF_8), POLLED_AT, out::add);
-        return out.get(out.size() - 1);
+        return out.getLast();
     }
 
     private void fit(String answer) throws ConnectorException {

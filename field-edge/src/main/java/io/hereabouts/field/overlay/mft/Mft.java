@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -76,7 +77,7 @@ public final class Mft implements Protocol {
      * The publications that were recently forwarded or delivered. The set prevents duplicate deliveries, and routing
      * loops while the tree changes.
      */
-    private final Set<Id> recent = new LinkedHashSet<>();
+    private final SequencedSet<Id> recent = new LinkedHashSet<>();
 
     /** The peers that have not yet confirmed the last REP. */
     private final Set<String> replaying = new HashSet<>();
@@ -440,7 +441,7 @@ public final class Mft implements Protocol {
 
     private boolean isFirst(String subscriber, int takeovers, Entry publication) {
         if (recent.size() > MAX_RECENT) {
-            recent.remove(recent.iterator().next());
+            recent.removeFirst();
         }
         return recent.add(new Id(subscriber, takeovers, publication.run(), publication.counter()));
     }

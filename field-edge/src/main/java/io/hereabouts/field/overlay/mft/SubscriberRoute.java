@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -47,7 +48,7 @@ final class SubscriberRoute {
     private final NavigableSet<Entry> queue = new TreeSet<>(ORDER);
 
     /** The same publications in the order of their arrival, which the counters of different runs do not tell. */
-    private final Set<Entry> byArrival = new LinkedHashSet<>(0);
+    private final SequencedSet<Entry> byArrival = new LinkedHashSet<>(0);
 
     private final QueueMemory memory;
     private long queuedBytes;
@@ -86,7 +87,7 @@ final class SubscriberRoute {
 
     /** Drops the publication that has waited longest. */
     void dropOldest() {
-        remove(byArrival.iterator().next());
+        remove(byArrival.getFirst());
     }
 
     private Entry remove(Entry publication) {

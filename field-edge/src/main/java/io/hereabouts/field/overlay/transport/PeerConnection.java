@@ -92,7 +92,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         peer = null;
         greeted = true;
         if (context != null) {
-            var unused = context.channel().close();
+            var _ = context.channel().close();
         }
         return unconfirmed.stream().map(Sent::message).toList();
     }
@@ -169,13 +169,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void write(byte type, byte[] body) {
-        var unused = Objects.requireNonNull(context).writeAndFlush(Unpooled.wrappedBuffer(new byte[] {type}, body));
+        var _ = Objects.requireNonNull(context).writeAndFlush(Unpooled.wrappedBuffer(new byte[] {type}, body));
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent idle && idle.state() == IdleState.READER_IDLE) {
-            var unused = ctx.channel().close();
+            var _ = ctx.channel().close();
         } else if (event instanceof IdleStateEvent && greeted) {
             confirm();
         }
@@ -190,6 +190,6 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
                     ctx.channel().remoteAddress(),
                     root instanceof SSLException ? "no certificate of this group" : "a malformed frame");
         }
-        var unused = ctx.channel().close();
+        var _ = ctx.channel().close();
     }
 }

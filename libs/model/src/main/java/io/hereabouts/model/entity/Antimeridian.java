@@ -382,7 +382,7 @@ public final class Antimeridian {
      */
     private static Geometry moved(Geometry part, double west) {
         Geometry moved = part.copy();
-        moved.apply((CoordinateFilter) c -> c.x = Math.max(-HALF, Math.min(HALF, c.x - (west + HALF))));
+        moved.apply((CoordinateFilter) c -> c.x = Math.clamp(c.x - (west + HALF), -HALF, HALF));
         moved.geometryChanged();
         return moved;
     }

@@ -240,7 +240,7 @@ public final class AreaCover {
                 groups.add(new LinkedHashSet<>());
                 ofGroup = box(segment);
             }
-            Collections.addAll(groups.get(groups.size() - 1), segment.p0, segment.p1);
+            Collections.addAll(groups.getLast(), segment.p0, segment.p1);
         }
         return groups;
     }

@@ -87,7 +87,7 @@ public final class NearBoxes {
             return boxes;
         }
         List<Envelope> sorted = alongHilbertCurve(boxes);
-        int run = (sorted.size() + count - 1) / count;
+        int run = Math.ceilDiv(sorted.size(), count);
         List<Envelope> joined = new ArrayList<>();
         for (int i = 0; i < sorted.size(); i += run) {
             joined.add(extent(sorted.subList(i, Math.min(sorted.size(), i + run))));

@@ -220,7 +220,7 @@ final class EntityPages {
             return 1;
         }
         int step = Math.max(4, Integer.highestOneBit(count) >> 3);
-        return (count + step - 1) / step * step;
+        return Math.ceilDiv(count, step) * step;
     }
 
     private static int size(int idLength, int count, int width) {

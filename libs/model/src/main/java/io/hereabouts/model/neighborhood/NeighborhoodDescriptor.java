@@ -48,7 +48,7 @@ public record NeighborhoodDescriptor(List<Stage> stages, List<Integer> select) {
      * Returns the moving stage, if there is one. A moving stage is always the last stage and the only selected stage.
      */
     public Optional<Stage> movingStage() {
-        return Optional.of(stages.get(stages.size() - 1)).filter(Stage::moving);
+        return Optional.of(stages.getLast()).filter(Stage::moving);
     }
 
     /**

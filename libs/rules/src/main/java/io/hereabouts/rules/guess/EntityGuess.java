@@ -69,7 +69,7 @@ final class EntityGuess {
     boolean isInClientId() {
         List<String> levels =
                 Objects.requireNonNull(pattern.match(example.message().topic()));
-        String name = idInPayload().map(example::value).orElse(levels.isEmpty() ? "" : levels.get(levels.size() - 1));
+        String name = idInPayload().map(example::value).orElse(levels.isEmpty() ? "" : levels.getLast());
         return !name.isEmpty()
                 && !example.hasGeneratedClientId()
                 && example.message().client().contains(name);
@@ -85,7 +85,7 @@ final class EntityGuess {
     private String fromTopic() {
         List<String> values =
                 Objects.requireNonNull(pattern.match(example.message().topic()));
-        String device = values.get(values.size() - 1);
+        String device = values.getLast();
         long devices = all.stream()
                 .map(each -> pattern.match(each.message().topic()))
                 .distinct()

@@ -3,15 +3,13 @@ package io.hereabouts.rules.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.schemas.kafka.UserHeader;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -34,7 +32,7 @@ final class RulesLog {
     private static final Pattern KEY = Pattern.compile("(\\d{1,18})\\|.+");
 
     /** The kept versions by key, oldest first. */
-    private final Map<String, RulesVersion> versions = new LinkedHashMap<>();
+    private final SequencedMap<String, RulesVersion> versions = new LinkedHashMap<>();
 
     private final Set<String> obsolete = new LinkedHashSet<>();
     private RulesVersion newest = RulesVersion.NONE;
@@ -70,7 +68,7 @@ final class RulesLog {
             obsolete.add(key);
         }
         if (versions.size() > KEPT_VERSIONS) {
-            String oldest = versions.keySet().iterator().next();
+            String oldest = versions.firstEntry().getKey();
             versions.remove(oldest);
             obsolete.add(oldest);
         }
@@ -93,9 +91,7 @@ final class RulesLog {
 
     /** Returns the kept versions, newest first. */
     List<RulesVersion> versions() {
-        List<RulesVersion> all = new ArrayList<>(versions.values());
-        Collections.reverse(all);
-        return all;
+        return List.copyOf(versions.sequencedValues().reversed());
     }
 
     /** Returns the version that the record with this key has become, or empty if another record came first. */

@@ -79,7 +79,7 @@ public final class RulesStore implements AutoCloseable {
             Optional<RulesVersion> stored = read(now -> now.versionOf(key));
             for (String obsolete : obsolete()) {
                 // If a tombstone is lost, the next writer sends it again.
-                var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, obsolete.getBytes(UTF_8), null));
+                var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, obsolete.getBytes(UTF_8), null));
             }
             return stored;
         } catch (ExecutionException e) {

@@ -81,7 +81,7 @@ class DeviceRulesFuzzTest {
             PublishRule.Match match =
                     rules.match(new DeviceMessage(topic, ByteBuffer.wrap(payload), "client", "user", 0));
             if (match != null) {
-                var unused = match.derives() ? match.derive() : match.metadata();
+                var _ = match.derives() ? match.derive() : match.metadata();
             }
         });
     }

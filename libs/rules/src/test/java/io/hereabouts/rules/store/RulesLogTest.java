@@ -38,7 +38,7 @@ class RulesLogTest {
         for (int step = 0; step < 500; step++) {
             long base = Math.max(0, log.newest().number() - (random.nextBoolean() ? 0 : random.nextInt(30)));
             topic.add(record(RulesLog.keyAfter(base), "step " + step));
-            log.apply(topic.get(topic.size() - 1));
+            log.apply(topic.getLast());
             for (String key : random.nextInt(4) == 0 ? List.<String>of() : log.obsolete()) {
                 if (random.nextBoolean()) {
                     topic.removeIf(each -> new String(each.key(), UTF_8).equals(key));

@@ -54,7 +54,7 @@ public final class StateMigration {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings)) {
             TopicReader.readAll(kafka, changelog(from), record -> {
                 for (int partition : partitionsOf(record.key(), record.value() == null, to.partitions())) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(changelog(to), partition, record.key(), record.value()),
                             (metadata, error) -> failure.compareAndSet(null, error));
                 }

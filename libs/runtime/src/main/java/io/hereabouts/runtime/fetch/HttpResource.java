@@ -278,7 +278,7 @@ public final class HttpResource {
                     : Duration.between(Instant.now(), ZonedDateTime.parse(value, DateTimeFormatter.RFC_1123_DATE_TIME))
                                     .toSeconds()
                             + 1;
-            return Duration.ofSeconds(Math.max(0, Math.min(seconds, MAX_RETRY_AFTER.toSeconds())));
+            return Duration.ofSeconds(Math.clamp(seconds, 0, MAX_RETRY_AFTER.toSeconds()));
         } catch (DateTimeParseException e) {
             return Duration.ZERO;
         }

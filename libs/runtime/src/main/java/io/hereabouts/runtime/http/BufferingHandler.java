@@ -102,7 +102,7 @@ final class BufferingHandler extends Handler.Wrapper {
                 answered.failed(e);
             }
             peer.awaitClient(0);
-            var unused = answered.whenComplete((nothing, failure) -> {
+            var _ = answered.whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     send();
                 } else {

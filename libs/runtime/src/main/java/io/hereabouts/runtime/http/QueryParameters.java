@@ -67,7 +67,7 @@ public record QueryParameters(List<String> names, Set<String> repeatable) {
             if (!parameter.isEmpty()) {
                 String[] parts = parameter.split("=", 2);
                 String name = decode("query", parts[0]);
-                values.computeIfAbsent(name, unused -> new ArrayList<>())
+                values.computeIfAbsent(name, _ -> new ArrayList<>())
                         .add(parts.length == 2 ? decode(name, parts[1]) : "");
             }
         }

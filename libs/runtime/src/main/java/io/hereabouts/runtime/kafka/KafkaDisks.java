@@ -76,7 +76,7 @@ public final class KafkaDisks implements AutoCloseable {
 
     /** Returns the bytes that publishers must leave free on a disk: a quarter of it, from 32 MiB to 2 GiB. */
     public static long reserve(long totalBytes) {
-        return Math.max(MIN_RESERVE, Math.min(MAX_RESERVE, totalBytes / 4));
+        return Math.clamp(totalBytes / 4, MIN_RESERVE, MAX_RESERVE);
     }
 
     /** Returns the problem and its remedy while publishers must be refused. Does not block. */

@@ -107,8 +107,7 @@ public final class PerGeneration<P extends PerGeneration.Part> implements AutoCl
             kept.close();
             throw e;
         }
-        var unused =
-                kept.worker.scheduleWithFixedDelay(kept::reconcileSafely, 0, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = kept.worker.scheduleWithFixedDelay(kept::reconcileSafely, 0, RETRY.toMillis(), TimeUnit.MILLISECONDS);
         return kept;
     }
 

@@ -253,7 +253,7 @@ public final class TopicReader implements AutoCloseable {
             return epoch == current && stored.offset() <= end.offset() ? stored.offset() : 0;
         }
         // The consumer validates a position only if it knows the partition's leader.
-        var unused = consumer.endOffsets(List.of(partition));
+        var _ = consumer.endOffsets(List.of(partition));
         seek(partition, stored);
         try {
             return consumer.position(partition);
@@ -337,7 +337,7 @@ public final class TopicReader implements AutoCloseable {
      * @throws TimeoutException if no progress is made for {@code default.api.timeout.ms}
      */
     public void readToEnd(Consumer<ConsumerRecord<byte[], byte[]>> onRecord) {
-        var unused = readToEnd(onRecord, () -> false);
+        var _ = readToEnd(onRecord, () -> false);
     }
 
     /**

@@ -42,7 +42,7 @@ public final class CriticalThreads {
                 throw e;
             }
         };
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 reporting, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -105,7 +105,7 @@ final class OpsHandler extends Handler.Abstract {
             case "GET /health/ready" -> readiness.get(request.getContext());
             default -> CompletableFuture.completedFuture(answer(method, path, request));
         };
-        var unused = answer.exceptionally(e -> failed(request, e)).thenAccept(ready -> send(ready, response, callback));
+        var _ = answer.exceptionally(e -> failed(request, e)).thenAccept(ready -> send(ready, response, callback));
         return true;
     }
 

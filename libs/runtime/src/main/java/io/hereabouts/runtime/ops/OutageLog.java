@@ -30,7 +30,7 @@ public final class OutageLog implements AutoCloseable {
      */
     public OutageLog(List<Dependency> dependencies, ProcessHealth health) {
         Outages outages = new Outages(dependencies, health::ready);
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 () -> check(outages), INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

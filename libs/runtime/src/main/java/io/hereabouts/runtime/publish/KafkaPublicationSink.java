@@ -232,7 +232,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         try {
             throwIfFailed();
             // The callback records a failure, and the next call of send or flush throws it.
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
                     (metadata, e) -> {
                         if (e == null && publication.getRetain()) {
@@ -305,7 +305,7 @@ public final class KafkaPublicationSink implements PublicationSink {
                 Publication message = each.publication;
                 byte[] key = new RetainedKey(message.getTopic(), new String(each.key, StandardCharsets.UTF_8)).bytes();
                 byte[] value = message.getPayload().hasRemaining() ? Framing.encode(message) : null;
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(
                                 topics.retained(),
                                 Partitions.partitionOf(key, partitions),

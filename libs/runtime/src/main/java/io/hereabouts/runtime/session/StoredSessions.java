@@ -256,7 +256,7 @@ public final class StoredSessions {
         }
         List<StoredClaim> valid = new ArrayList<>(2);
         for (StoredClaim next : records) {
-            if (!next.isOrphan() && (valid.isEmpty() || maySucceed(valid.get(valid.size() - 1), next.claim()))) {
+            if (!next.isOrphan() && (valid.isEmpty() || maySucceed(valid.getLast(), next.claim()))) {
                 valid.add(next);
             }
         }
@@ -280,7 +280,7 @@ public final class StoredSessions {
     /** Returns the claim that currently owns a client id, which is its last valid claim. */
     public Optional<StoredClaim> owner(String client) {
         List<StoredClaim> claims = claims(client);
-        return claims.isEmpty() ? Optional.empty() : Optional.of(claims.get(claims.size() - 1));
+        return claims.isEmpty() ? Optional.empty() : Optional.of(claims.getLast());
     }
 
     /**

@@ -133,7 +133,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     /** Sets or removes the position of an entity. Only one thread may call this method. */
     public void put(String entity, @Nullable Position position) {
-        var unused = put(entity, position, null);
+        var _ = put(entity, position, null);
     }
 
     /** Returns whether the entity has a new position, or has lost its position. */

@@ -100,7 +100,7 @@ public final class LossReporter implements AutoCloseable {
             report.send();
         } catch (ExecutionException | KafkaException e) {
             LOG.error("Failed to tell the subscribers that Kafka has lost records; retrying: {}", e.toString());
-            var unused = thread.schedule(() -> attempt(report), RETRY_SECONDS, TimeUnit.SECONDS);
+            var _ = thread.schedule(() -> attempt(report), RETRY_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -80,7 +80,7 @@ class NewTopicIT {
         try (KafkaProxy proxy = KafkaProxy.before(KAFKA, broker);
                 var producer = new OrderedProducer(
                         KafkaConnection.to(proxy.bootstrapServers()).producer("ordered"))) {
-            var unused = send(producer, topic, "first");
+            var _ = send(producer, topic, "first");
             assertThat(broker.awaitFirst(30)).isTrue();
             send(producer, topic, "second").get();
         }

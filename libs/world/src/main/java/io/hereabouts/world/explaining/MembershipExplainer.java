@@ -81,7 +81,7 @@ public final class MembershipExplainer {
             }
         }
         // Report the reason of the last stage, because that stage usually matters most to the subscriber.
-        return new Finding(false, reasons.isEmpty() ? wrongCategory(entity) : reasons.get(reasons.size() - 1));
+        return new Finding(false, reasons.isEmpty() ? wrongCategory(entity) : reasons.getLast());
     }
 
     /**

@@ -83,7 +83,7 @@ final class EntityWriter implements AutoCloseable {
         check();
         byte[] key = id.bytes();
         int partition = Partitions.partitionOf(key, topics.entityPartitions());
-        var unused = producer.send(new ProducerRecord<>(topics.entities(), partition, key, value), (ack, failed) -> {
+        var _ = producer.send(new ProducerRecord<>(topics.entities(), partition, key, value), (ack, failed) -> {
             if (failed == null) {
                 progress.accept(acknowledged.incrementAndGet());
             } else {

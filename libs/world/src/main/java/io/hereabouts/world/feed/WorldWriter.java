@@ -137,7 +137,7 @@ public final class WorldWriter implements AutoCloseable {
         if (missing > 0) {
             producer.beginTransaction();
             for (long i = 0; i < missing; i++) {
-                var unused = producer.send(new ProducerRecord<>(topics.entities(), 0, Keys.probe(), null));
+                var _ = producer.send(new ProducerRecord<>(topics.entities(), 0, Keys.probe(), null));
             }
             commit();
         }
@@ -230,7 +230,7 @@ public final class WorldWriter implements AutoCloseable {
             ProducerRecord<byte[], byte[]> record,
             Map<TopicPartition, Long> offsets,
             AtomicReference<@Nullable String> tooLarge) {
-        var unused = producer.send(record, (ack, failure) -> {
+        var _ = producer.send(record, (ack, failure) -> {
             // commitTransaction reports every failure, but does not say which record has caused it.
             if (failure instanceof RecordTooLargeException) {
                 tooLarge.set("entity " + new String(record.key(), StandardCharsets.UTF_8) + " needs "

@@ -73,7 +73,7 @@ public final class FilterBuilder {
     public Resolution check(NeighborhoodDescriptor descriptor, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException, TooLargeException {
         Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, positions);
-        var unused = members(descriptor, resolution);
+        var _ = members(descriptor, resolution);
         return resolution;
     }
 
@@ -85,7 +85,7 @@ public final class FilterBuilder {
      */
     public Optional<Polygons> check(Geofence.OfEntity geofence) throws WorldUnavailableException, TooLargeException {
         Optional<Polygons> area = world.entity(geofence.entity()).flatMap(FilterBuilder::polygons);
-        var unused = encode(geofence.entity(), area);
+        var _ = encode(geofence.entity(), area);
         return area;
     }
 
@@ -99,7 +99,7 @@ public final class FilterBuilder {
         if (fixed.isEmpty()) {
             return positions.of(geofence.entity()).map(Location::point);
         }
-        var unused = encode(geofence, fixed.get());
+        var _ = encode(geofence, fixed.get());
         return fixed;
     }
 

@@ -141,7 +141,7 @@ final class GdalSandbox {
     }
 
     private static void watch(ProcessHandle process, Limits limits) {
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                         limits.requireWanted(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run))
                 .whenComplete((wanted, cancellation) -> {
                     if (cancellation != null || limits.hasTimedOut()) {

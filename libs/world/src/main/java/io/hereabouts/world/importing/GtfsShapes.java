@@ -53,7 +53,7 @@ final class GtfsShapes {
             if (!lines.containsKey(id)) {
                 charge(id);
             }
-            Line line = lines.computeIfAbsent(id, unused -> new Line());
+            Line line = lines.computeIfAbsent(id, _ -> new Line());
             if (line.problem == null) {
                 line.problem = add(line, row, shapes.line());
                 charge(line.problem == null ? POINT_BYTES : ENTRY_BYTES + 2L * line.problem.length());

@@ -96,7 +96,7 @@ public record ImportSummary(
         private void add(PhysicalEntity entity, boolean idMayRepeat) {
             Group group = groupByCategories.computeIfAbsent(entity.categories(), absent -> {
                 groups.add(new Group(groups.size() + 1));
-                return groups.get(groups.size() - 1);
+                return groups.getLast();
             });
             group.entities++;
             if (firstId == null) {

@@ -63,7 +63,7 @@ public final class OsmCategories implements CategoryRule {
     private OsmCategories(List<Rule> rules) {
         for (Rule rule : rules) {
             for (String key : rule.keys) {
-                byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(rule);
+                byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(rule);
             }
         }
     }

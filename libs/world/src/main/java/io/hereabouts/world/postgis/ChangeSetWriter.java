@@ -56,7 +56,7 @@ final class ChangeSetWriter {
             geometries.add(geometry);
             categories.add(entity.categories().stream().map(Category::path).collect(Collectors.joining("\n")));
             properties.add(JsonProperties.write(entity.properties()));
-            bytes += geometry.length + properties.get(properties.size() - 1).length();
+            bytes += geometry.length + properties.getLast().length();
             if (ids.size() == ENTITIES_PER_STATEMENT || bytes > BYTES_PER_STATEMENT) {
                 upsert(connection);
             }

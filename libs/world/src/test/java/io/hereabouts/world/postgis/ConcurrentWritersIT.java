@@ -78,7 +78,7 @@ final class ConcurrentWritersIT extends PostgisWorldFixture {
         }
 
         assertThat(told).extracting(WorldChange::version).containsExactlyElementsOf(written.keySet());
-        assertThat(told.get(told.size() - 1).version()).isEqualTo(told.size());
+        assertThat(told.getLast().version()).isEqualTo(told.size());
         for (WorldChange change : told) {
             assertThat(ids(change)).as("version %d", change.version()).isEqualTo(written.get(change.version()));
         }

@@ -56,7 +56,7 @@ public final class StateWithoutKafka {
     /** Returns the features that {@code /api/state} has for these parameters at a past time. */
     public JsonNode search(Map<String, String> parameters, HistoryQueries history, Instant at) throws Exception {
         Map<String, EntityState> states = new HashMap<>();
-        var unused = history.snapshot(parser(parameters).selectionAt(at), at, states::put);
+        var _ = history.snapshot(parser(parameters).selectionAt(at), at, states::put);
         StateWithoutKafka past = new StateWithoutKafka(world);
         past.update(states);
         return past.search(parameters, at);

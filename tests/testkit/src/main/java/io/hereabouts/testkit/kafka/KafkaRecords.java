@@ -50,7 +50,7 @@ public final class KafkaRecords {
                 new KafkaProducer<>(settings(bootstrapServers), new ByteArraySerializer(), new ByteArraySerializer())) {
             latest.forEach((key, record) -> {
                 if (key.contains(text) && record.value() != null) {
-                    var unused = producer.send(new ProducerRecord<>(topic, record.partition(), record.key(), null));
+                    var _ = producer.send(new ProducerRecord<>(topic, record.partition(), record.key(), null));
                 }
             });
         }

@@ -41,7 +41,7 @@ public final class EventOracle {
      */
     public Set<Event> expect(String thing, Location location, long time) {
         List<Fix> history = histories.computeIfAbsent(thing, first -> new ArrayList<>());
-        Fix last = history.isEmpty() ? null : history.get(history.size() - 1);
+        Fix last = history.isEmpty() ? null : history.getLast();
         if (last != null && time < last.time) {
             return Set.of();
         }

@@ -19,6 +19,6 @@ public final class Disk {
                 .output()
                 .lines()
                 .toList();
-        return Long.parseLong(lines.get(lines.size() - 1).split("\\s", 2)[0]);
+        return Long.parseLong(lines.getLast().split("\\s", 2)[0]);
     }
 }

@@ -44,7 +44,7 @@ public final class WebhookReceiver implements AutoCloseable {
     public WebhookReceiver(int port) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(task -> {
-            var unused = Background.run(task);
+            var _ = Background.run(task);
         });
         server.createContext("/", this::receive);
         server.start();

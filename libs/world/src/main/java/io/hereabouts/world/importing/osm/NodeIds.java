@@ -109,7 +109,7 @@ final class NodeIds implements Closeable {
             }
         }
         runs.close();
-        firsts = new long[(int) ((sorted.size() + PAGE - 1) / PAGE)];
+        firsts = new long[(int) Math.ceilDiv(sorted.size(), PAGE)];
         for (int i = 0; i < firsts.length; i++) {
             firsts[i] = sorted.get((long) i * PAGE);
         }

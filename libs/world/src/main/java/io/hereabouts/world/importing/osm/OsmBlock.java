@@ -133,6 +133,6 @@ final class OsmBlock {
      */
     private static int rounded(long nanodegrees) {
         long rounded = Math.floorDiv(nanodegrees + 50, 100);
-        return (int) Math.max(-Integer.MAX_VALUE, Math.min(Integer.MAX_VALUE, rounded));
+        return Math.clamp(rounded, -Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 }

@@ -1,6 +1,7 @@
 package io.hereabouts.world.importing.osm;
 
 import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Coordinate;
@@ -31,7 +32,7 @@ final class Rings {
 
     private final GeometryFactory factory;
     private final Set<LineSegment> segments = new LinkedHashSet<>();
-    private final Set<Coordinate> openEnds = new LinkedHashSet<>();
+    private final SequencedSet<Coordinate> openEnds = new LinkedHashSet<>();
 
     Rings(GeometryFactory factory) {
         this.factory = factory;
@@ -75,7 +76,7 @@ final class Rings {
      */
     Area area() {
         if (!openEnds.isEmpty()) {
-            Coordinate at = openEnds.iterator().next();
+            Coordinate at = openEnds.getFirst();
             throw new IllegalArgumentException(
                     "rings are not closed: " + openEnds.size() + " open ends, one at " + at.x + " " + at.y);
         }
