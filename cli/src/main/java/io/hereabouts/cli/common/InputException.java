@@ -42,8 +42,10 @@ public final class InputException extends Exception {
     }
 
     private static String why(IOException e, String missing) {
-        return e instanceof NoSuchFileException
-                ? missing
-                : e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
+        return switch (e) {
+            case NoSuchFileException _ -> missing;
+            case AccessDeniedException _ -> "permission denied";
+            default -> String.valueOf(e.getMessage());
+        };
     }
 }

@@ -180,15 +180,16 @@ public record KafkaDiagnosis(int usableBrokers, List<String> problems) {
     }
 
     private static String saslFailure(KafkaProbe probe, AuthenticationException failure) {
-        if (failure instanceof IllegalSaslStateException) {
-            return "the listener does not use SASL; connect to a SASL listener, or "
-                    + setProtocol(probe.usesTls(), false);
-        }
-        return failure instanceof UnsupportedSaslMechanismException
-                ? "the SASL mechanism is wrong (" + failure.getMessage()
-                        + "); correct sasl.mechanism and the login module in" + " sasl.jaas.config"
-                : "the login is rejected (" + failure.getMessage()
+        return switch (failure) {
+            case IllegalSaslStateException _ ->
+                "the listener does not use SASL; connect to a SASL listener, or " + setProtocol(probe.usesTls(), false);
+            case UnsupportedSaslMechanismException _ ->
+                "the SASL mechanism is wrong (" + failure.getMessage()
+                        + "); correct sasl.mechanism and the login module in sasl.jaas.config";
+            default ->
+                "the login is rejected (" + failure.getMessage()
                         + "); correct the user name and password in sasl.jaas.config";
+        };
     }
 
     private static String setProtocol(boolean tls, boolean sasl) {

@@ -121,14 +121,12 @@ final class MetadataLog {
             ApiMessage message = MetadataRecordSerde.INSTANCE
                     .read(new ByteBufferAccessor(value), value.remaining())
                     .message();
-            if (message instanceof TopicRecord topic) {
-                topics.replay(topic);
-            } else if (message instanceof PartitionRecord partition) {
-                topics.replay(partition);
-            } else if (message instanceof PartitionChangeRecord change) {
-                topics.replay(change);
-            } else if (message instanceof RemoveTopicRecord removal) {
-                topics.replay(removal);
+            switch (message) {
+                case TopicRecord topic -> topics.replay(topic);
+                case PartitionRecord partition -> topics.replay(partition);
+                case PartitionChangeRecord change -> topics.replay(change);
+                case RemoveTopicRecord removal -> topics.replay(removal);
+                default -> {}
             }
         }
     }

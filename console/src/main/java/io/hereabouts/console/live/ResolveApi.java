@@ -209,10 +209,11 @@ public final class ResolveApi {
         if (fence instanceof Geofence.Around around) {
             fence = location.map(around::at).orElse(null);
         }
-        if (fence instanceof Circle circle) {
-            return polygon(circle);
-        }
-        return fence instanceof Polygons polygons ? polygons.geometry() : null;
+        return switch (fence) {
+            case Circle circle -> polygon(circle);
+            case Polygons polygons -> polygons.geometry();
+            case null, default -> null;
+        };
     }
 
     /**

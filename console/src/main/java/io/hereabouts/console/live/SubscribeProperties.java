@@ -59,10 +59,11 @@ final class SubscribeProperties {
     ConstraintParser.Valid parse(DescriptorLimits limits) {
         ConstraintParser.Result result = new ConstraintParser(limits, NAMES)
                 .parse(name -> Stream.ofNullable(values.get(name)).toList());
-        if (result instanceof ConstraintParser.Invalid invalid) {
-            throw new HttpStatusException(400, invalid.text(), invalid.property());
-        }
-        return (ConstraintParser.Valid) result;
+        return switch (result) {
+            case ConstraintParser.Valid valid -> valid;
+            case ConstraintParser.Invalid invalid ->
+                throw new HttpStatusException(400, invalid.text(), invalid.property());
+        };
     }
 
     Mqtt5UserProperties toMqtt(UserPropertyNames names) {

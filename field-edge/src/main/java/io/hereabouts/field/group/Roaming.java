@@ -202,36 +202,34 @@ public final class Roaming implements SessionTransfer.Listener {
 
     private void perform(String client, List<Action> actions) {
         for (Action action : actions) {
-            if (action instanceof Announce announce) {
-                Set<Filter> filters = announce.session().toFilters();
-                tellGroup(client, () -> group.protocol.subscribe(client, filters));
-            } else if (action instanceof Withdraw) {
-                tellGroup(client, () -> withdraw(client));
-            } else if (action instanceof StoreCursor cursor) {
-                tellGroup(client, cursorWrite(client, sessions.export(client).orElseThrow(), cursor.released()));
-            } else if (action instanceof ReleaseCursor) {
-                releaseCursor(client);
-            } else if (action instanceof Replay) {
-                long from = sessions.export(client)
-                        .orElseThrow()
-                        .cursor()
-                        .getQueue()
-                        .getOffset();
-                thread.execute(() -> {
-                    group.left(client);
-                    replay(client, from, store.end());
-                });
-            } else if (action instanceof Evict evict) {
-                sessions.evict(client, evict.to(), evict.resumed());
-            } else if (action instanceof Offer offer) {
-                offer(client, offer.session());
-            } else if (action instanceof ReadCursor read) {
-                readCursor(client, read);
-            } else if (action instanceof ResumeAtEnd resume) {
-                sessions.release(client, cursorAt(resume.before(), dispatched.getAsLong()));
-                thread.execute(() -> group.arrived(client));
-            } else {
-                throw new IllegalStateException("Unknown action " + action);
+            switch (action) {
+                case Announce announce -> {
+                    Set<Filter> filters = announce.session().toFilters();
+                    tellGroup(client, () -> group.protocol.subscribe(client, filters));
+                }
+                case Withdraw _ -> tellGroup(client, () -> withdraw(client));
+                case StoreCursor cursor ->
+                    tellGroup(
+                            client, cursorWrite(client, sessions.export(client).orElseThrow(), cursor.released()));
+                case ReleaseCursor _ -> releaseCursor(client);
+                case Replay _ -> {
+                    long from = sessions.export(client)
+                            .orElseThrow()
+                            .cursor()
+                            .getQueue()
+                            .getOffset();
+                    thread.execute(() -> {
+                        group.left(client);
+                        replay(client, from, store.end());
+                    });
+                }
+                case Evict evict -> sessions.evict(client, evict.to(), evict.resumed());
+                case Offer offer -> offer(client, offer.session());
+                case ReadCursor read -> readCursor(client, read);
+                case ResumeAtEnd resume -> {
+                    sessions.release(client, cursorAt(resume.before(), dispatched.getAsLong()));
+                    thread.execute(() -> group.arrived(client));
+                }
             }
         }
     }

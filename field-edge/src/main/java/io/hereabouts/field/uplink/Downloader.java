@@ -232,15 +232,17 @@ final class Downloader {
         }
         try {
             SpecificRecord record = Framing.decode(download.record());
-            if (record instanceof Members received) {
-                members.put(received, neighborhoods());
-            } else if (!(record instanceof RelayedPublication relayed)) {
-                throw new UndecodableException(
-                        "unexpected " + record.getSchema().getName());
-            } else if (!journal.receive(relayed)) {
-                return false;
-            } else {
-                metrics.downloaded.increment();
+            switch (record) {
+                case Members received -> members.put(received, neighborhoods());
+                case RelayedPublication relayed -> {
+                    if (!journal.receive(relayed)) {
+                        return false;
+                    }
+                    metrics.downloaded.increment();
+                }
+                default ->
+                    throw new UndecodableException(
+                            "unexpected " + record.getSchema().getName());
             }
         } catch (UndecodableException e) {
             edgeMetrics.ignored("undecodable");

@@ -217,14 +217,11 @@ final class BatchWriter {
     }
 
     private static void applyRun(Sql sql, List<Change> run) throws SQLException {
-        if (run.get(0) instanceof Change.Message) {
-            MessageTables.insert(sql, Lists.transform(run, change -> (Change.Message) change));
-        } else if (run.get(0) instanceof Change.Removal) {
-            Removals.insert(sql, Lists.transform(run, change -> (Change.Removal) change));
-        } else if (run.get(0) instanceof Change.Event) {
-            EventTables.insert(sql, Lists.transform(run, change -> (Change.Event) change));
-        } else {
-            Erasures.apply(sql, Lists.transform(run, change -> (Change.Erasure) change));
+        switch (run.getFirst()) {
+            case Change.Message _ -> MessageTables.insert(sql, Lists.transform(run, change -> (Change.Message) change));
+            case Change.Removal _ -> Removals.insert(sql, Lists.transform(run, change -> (Change.Removal) change));
+            case Change.Event _ -> EventTables.insert(sql, Lists.transform(run, change -> (Change.Event) change));
+            case Change.Erasure _ -> Erasures.apply(sql, Lists.transform(run, change -> (Change.Erasure) change));
         }
     }
 }

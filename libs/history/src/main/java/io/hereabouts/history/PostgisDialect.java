@@ -214,24 +214,24 @@ final class PostgisDialect implements Dialect {
 
     /** Writes one field in COPY's binary format: its length in bytes, and then its value. */
     private static void write(DataOutputStream out, @Nullable Object value) throws IOException {
-        if (value == null) {
-            out.writeInt(COPY_NULL);
-        } else if (value instanceof Long number) {
-            writeLong(out, number);
-        } else if (value instanceof Integer number) {
-            out.writeInt(Integer.BYTES);
-            out.writeInt(number);
-        } else if (value instanceof Double number) {
-            writeLong(out, Double.doubleToLongBits(number));
-        } else if (value instanceof Instant time) {
-            writeLong(out, (time.toEpochMilli() - POSTGRES_EPOCH) * 1_000);
-        } else if (value instanceof Boolean flag) {
-            out.writeInt(1);
-            out.writeBoolean(flag);
-        } else {
-            byte[] bytes = value instanceof String text ? text.getBytes(UTF_8) : (byte[]) value;
-            out.writeInt(bytes.length);
-            out.write(bytes);
+        switch (value) {
+            case null -> out.writeInt(COPY_NULL);
+            case Long number -> writeLong(out, number);
+            case Integer number -> {
+                out.writeInt(Integer.BYTES);
+                out.writeInt(number);
+            }
+            case Double number -> writeLong(out, Double.doubleToLongBits(number));
+            case Instant time -> writeLong(out, (time.toEpochMilli() - POSTGRES_EPOCH) * 1_000);
+            case Boolean flag -> {
+                out.writeInt(1);
+                out.writeBoolean(flag);
+            }
+            default -> {
+                byte[] bytes = value instanceof String text ? text.getBytes(UTF_8) : (byte[]) value;
+                out.writeInt(bytes.length);
+                out.write(bytes);
+            }
         }
     }
 

@@ -206,16 +206,17 @@ public final class RulesText {
     }
 
     private static List<Entry> entries(Node node) {
-        if (node instanceof MappingNode mapping) {
-            return mapping.getValue().stream()
-                    .map(member -> new Entry(member.getKeyNode(), member.getValueNode()))
-                    .toList();
-        }
-        return node instanceof SequenceNode sequence
-                ? sequence.getValue().stream()
+        return switch (node) {
+            case MappingNode mapping ->
+                mapping.getValue().stream()
+                        .map(member -> new Entry(member.getKeyNode(), member.getValueNode()))
+                        .toList();
+            case SequenceNode sequence ->
+                sequence.getValue().stream()
                         .map(element -> new Entry(element, element))
-                        .toList()
-                : List.of();
+                        .toList();
+            default -> List.of();
+        };
     }
 
     private static boolean isBlock(Node node) {

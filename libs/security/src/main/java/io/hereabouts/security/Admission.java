@@ -57,15 +57,17 @@ public record Admission(Identity identity, Proof proof, Set<String> roles, Optio
 
     /** Converts the admission to the record that is stored with a will, including the digest of the given ACL. */
     public StoredAdmission toRecord(Acl acl) {
-        AdmissionMethod method = proof instanceof Anonymous ? AdmissionMethod.ANONYMOUS : AdmissionMethod.CERTIFICATE;
-        String fingerprint = "";
-        if (proof instanceof ByPassword password) {
-            method = AdmissionMethod.PASSWORD;
-            fingerprint = password.fingerprint();
-        } else if (proof instanceof ByToken token) {
-            method = AdmissionMethod.TOKEN;
-            fingerprint = token.fingerprint();
-        }
+        AdmissionMethod method = switch (proof) {
+            case Anonymous _ -> AdmissionMethod.ANONYMOUS;
+            case ByPassword _ -> AdmissionMethod.PASSWORD;
+            case ByCertificate _ -> AdmissionMethod.CERTIFICATE;
+            case ByToken _ -> AdmissionMethod.TOKEN;
+        };
+        String fingerprint = switch (proof) {
+            case ByPassword password -> password.fingerprint();
+            case ByToken token -> token.fingerprint();
+            case ByCertificate _, Anonymous _ -> "";
+        };
         return new StoredAdmission(
                 user().orElse(""), method, fingerprint, roles.stream().sorted().toList(), acl.digest(user()));
     }

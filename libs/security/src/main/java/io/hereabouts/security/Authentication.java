@@ -139,17 +139,19 @@ final class Authentication {
     }
 
     private static boolean hasValidCredentials(Policy policy, Admission admission) {
-        if (admission.proof() instanceof Admission.ByToken token) {
-            return policy.tokens()
-                    .filter(rules -> rules.accepts(token.fingerprint()))
-                    .isPresent();
-        }
-        return !(admission.proof() instanceof Admission.ByPassword password)
-                || admission
+        return switch (admission.proof()) {
+            case Admission.ByToken token ->
+                policy.tokens()
+                        .filter(rules -> rules.accepts(token.fingerprint()))
+                        .isPresent();
+            case Admission.ByPassword password ->
+                admission
                         .user()
                         .flatMap(policy::password)
                         .filter(hash -> hash.fingerprint().equals(password.fingerprint()))
                         .isPresent();
+            case Admission.ByCertificate _, Admission.Anonymous _ -> true;
+        };
     }
 
     private static Denied badCredentials(String detail) {

@@ -89,17 +89,13 @@ record Policy(
      * been replaced. Returns empty if the policy no longer has the user, or no longer allows that kind of login.
      */
     Optional<Set<String>> roleNames(Admission admission) {
-        Admission.Proof proof = admission.proof();
-        if (proof instanceof Admission.Anonymous) {
-            return anonymousRoles;
-        }
-        if (proof instanceof Admission.ByToken) {
-            return tokens.map(rules -> rules.roles(admission.roles()));
-        }
         Optional<Set<String>> ofUser = admission.user().map(users::get).map(User::roles);
-        return proof instanceof Admission.ByCertificate
-                ? ofUser.or(() -> certificateRoles)
-                : ofUser.or(() -> admission.user().flatMap(this::rolesInPasswordFile));
+        return switch (admission.proof()) {
+            case Admission.Anonymous _ -> anonymousRoles;
+            case Admission.ByToken _ -> tokens.map(rules -> rules.roles(admission.roles()));
+            case Admission.ByCertificate _ -> ofUser.or(() -> certificateRoles);
+            case Admission.ByPassword _ -> ofUser.or(() -> admission.user().flatMap(this::rolesInPasswordFile));
+        };
     }
 
     private Stream<Role> rolesOf(Admission admission) {

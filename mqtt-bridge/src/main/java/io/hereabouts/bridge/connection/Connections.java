@@ -176,11 +176,9 @@ public final class Connections implements AutoCloseable {
         if (authenticator.isEmpty()) {
             return CompletableFuture.completedFuture(client);
         }
-        return authenticator.get().authenticate(packet, transport).thenApply(result -> {
-            if (result instanceof AuthenticationResult.Denied denied) {
-                throw new DeniedException(denied);
-            }
-            return client.authenticated((AuthenticationResult.Admitted) result);
+        return authenticator.get().authenticate(packet, transport).thenApply(result -> switch (result) {
+            case AuthenticationResult.Admitted admitted -> client.authenticated(admitted);
+            case AuthenticationResult.Denied denied -> throw new DeniedException(denied);
         });
     }
 

@@ -135,10 +135,10 @@ final class SubscribeHandler implements SubscribeIntake {
         List<SubscribeRules.Decision> decisions = rules.decide(client, packet, quota);
         List<Subscription> wanted = new ArrayList<>();
         for (SubscribeRules.Decision decision : decisions) {
-            if (decision instanceof SubscribeRules.Serve serve) {
-                wanted.add(serve.wanted());
-            } else if (decision instanceof SubscribeRules.Refuse refuse) {
-                refusals.count(client, "subscribe", refuse.tag(), refuse.code(), refuse.text());
+            switch (decision) {
+                case SubscribeRules.Serve serve -> wanted.add(serve.wanted());
+                case SubscribeRules.Refuse refuse ->
+                    refusals.count(client, "subscribe", refuse.tag(), refuse.code(), refuse.text());
             }
         }
         String warning = rules.warningAbout(client, wanted);

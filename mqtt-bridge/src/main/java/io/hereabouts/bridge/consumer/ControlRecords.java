@@ -32,9 +32,11 @@ public final class ControlRecords {
      */
     record Decoded(SpecificRecord record, @Nullable Area area) {
         static Decoded of(SpecificRecord record) throws UndecodableException {
-            ByteBuffer area = record instanceof Resolved resolved
-                    ? resolved.getArea()
-                    : record instanceof NeighborhoodStatus status ? status.getArea() : null;
+            ByteBuffer area = switch (record) {
+                case Resolved resolved -> resolved.getArea();
+                case NeighborhoodStatus status -> status.getArea();
+                default -> null;
+            };
             try {
                 return new Decoded(record, area == null ? null : AreaCodec.read(area));
             } catch (IllegalArgumentException e) {
@@ -72,40 +74,44 @@ public final class ControlRecords {
     void apply(Decoded decoded) throws UndecodableException {
         hasAppliedInBatch = true;
         SpecificRecord record = decoded.record();
-        if (record instanceof Applied applied) {
-            if (!routers.applied(
-                    applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
-                metrics.ignored("fenced_owner");
+        switch (record) {
+            case Applied applied -> {
+                if (!routers.applied(
+                        applied.getGeneration(), applied.getPartition(), applied.getOwner(), applied.getOffset())) {
+                    metrics.ignored("fenced_owner");
+                }
             }
-        } else if (record instanceof Resolved resolved) {
-            statuses.resolved(resolved);
-            NeighborhoodId asked = interests.requested(resolved.getRequestId());
-            if (asked != null) {
-                subscribing.heard(asked, resolved.getReasonString());
+            case Resolved resolved -> {
+                statuses.resolved(resolved);
+                NeighborhoodId asked = interests.requested(resolved.getRequestId());
+                if (asked != null) {
+                    subscribing.heard(asked, resolved.getReasonString());
+                }
+                if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
+                    subscribing.resolved(asked, decoded.area());
+                }
+                Map<Integer, Long> positions = new HashMap<>();
+                for (FilterPosition position : resolved.getPositions()) {
+                    positions.merge(position.getPartition(), position.getOffset(), Math::max);
+                }
+                interests.resolved(
+                        resolved.getRequestId(),
+                        resolved.getGeneration(),
+                        ReasonCode.of(resolved.getReasonCode()),
+                        resolved.getReasonString(),
+                        positions);
             }
-            if (asked != null && resolved.getReasonCode() == ReasonCode.SUCCESS.code()) {
-                subscribing.resolved(asked, decoded.area());
+            case NeighborhoodStatus changed -> {
+                statuses.changed(changed);
+                if (changed.getFailure().isEmpty()) {
+                    NeighborhoodId neighborhood = NeighborhoodId.of(changed.getNeighborhood());
+                    subscribing.heard(neighborhood, changed.getWarning());
+                    subscribing.resolved(neighborhood, decoded.area());
+                }
             }
-            Map<Integer, Long> positions = new HashMap<>();
-            for (FilterPosition position : resolved.getPositions()) {
-                positions.merge(position.getPartition(), position.getOffset(), Math::max);
-            }
-            interests.resolved(
-                    resolved.getRequestId(),
-                    resolved.getGeneration(),
-                    ReasonCode.of(resolved.getReasonCode()),
-                    resolved.getReasonString(),
-                    positions);
-        } else if (record instanceof NeighborhoodStatus changed) {
-            statuses.changed(changed);
-            if (changed.getFailure().isEmpty()) {
-                NeighborhoodId neighborhood = NeighborhoodId.of(changed.getNeighborhood());
-                subscribing.heard(neighborhood, changed.getWarning());
-                subscribing.resolved(neighborhood, decoded.area());
-            }
-        } else {
-            throw new UndecodableException(
-                    "unexpected record type for an edge: " + record.getClass().getSimpleName());
+            default ->
+                throw new UndecodableException("unexpected record type for an edge: "
+                        + record.getClass().getSimpleName());
         }
     }
 

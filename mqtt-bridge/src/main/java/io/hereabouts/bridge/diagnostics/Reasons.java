@@ -99,13 +99,15 @@ final class Reasons implements Conditions.Findings {
     }
 
     private static String name(@Nullable Geofence fence) {
-        if (fence instanceof Geofence.Around around) {
-            return "the geofence, a circle of " + Metres.exact(around.metres()) + " around the client";
-        }
-        if (fence instanceof Geofence.AroundEntity around) {
-            return "the geofence, " + Metres.exact(around.metres()) + " around " + around.entity();
-        }
-        return fence instanceof Geofence.OfEntity of ? "the geofence, the area of " + of.entity() : "the geofence";
+        return switch (fence) {
+            case Geofence.Around around ->
+                "the geofence, a circle of " + Metres.exact(around.metres()) + " around the client";
+            case Geofence.AroundEntity around ->
+                "the geofence, " + Metres.exact(around.metres()) + " around " + around.entity();
+            case Geofence.OfEntity of -> "the geofence, the area of " + of.entity();
+            case Area _ -> "the geofence";
+            case null -> "the geofence";
+        };
     }
 
     private Step withoutArea(@Nullable Geofence fence) {

@@ -164,14 +164,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof MqttProtocol protocol) {
-            writer.useProtocol(protocol);
-        } else if (event instanceof PacketReader.ClaimedNames claimed) {
-            names = claimed;
-        } else if (event instanceof SocketLimit.Evicted && state != State.ENDED) {
-            report("no_connect", "too many connections have not sent their CONNECT");
-        } else if (event instanceof HandshakeComplete) {
-            memory.include(ctx.pipeline().get(WebSocket08FrameDecoder.class));
+        switch (event) {
+            case MqttProtocol protocol -> writer.useProtocol(protocol);
+            case PacketReader.ClaimedNames claimed -> names = claimed;
+            case SocketLimit.Evicted _
+            when state != State.ENDED -> report("no_connect", "too many connections have not sent their CONNECT");
+            case HandshakeComplete _ -> memory.include(ctx.pipeline().get(WebSocket08FrameDecoder.class));
+            default -> {}
         }
     }
 
@@ -206,26 +205,33 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Cl
     }
 
     private void process(Inbound packet, Accepted parts) {
-        if (packet instanceof Inbound.Disconnect received) {
-            if (expirySeconds == 0 && Objects.requireNonNullElse(received.expirySeconds(), 0L) != 0) {
-                throw protocolError("a DISCONNECT must not set a Session Expiry Interval if that of the CONNECT was 0");
+        switch (packet) {
+            case Inbound.Disconnect received -> {
+                if (expirySeconds == 0 && Objects.requireNonNullElse(received.expirySeconds(), 0L) != 0) {
+                    throw protocolError(
+                            "a DISCONNECT must not set a Session Expiry Interval if that of the CONNECT was 0");
+                }
+                disconnect = received;
+                expirySeconds = Objects.requireNonNullElse(received.expirySeconds(), expirySeconds);
+                parts.requests().add(received);
+                framer.stop();
             }
-            disconnect = received;
-            expirySeconds = Objects.requireNonNullElse(received.expirySeconds(), expirySeconds);
-            parts.requests().add(received);
-            framer.stop();
-        } else if (packet instanceof Inbound.Request request) {
-            framer.charge(request.bytes());
-            parts.requests().add(request);
-        } else if (packet instanceof Inbound.Acknowledge received) {
-            parts.outgoing().acknowledged(received.type(), received.acknowledgement());
-        } else if (packet instanceof Inbound.Release release) {
-            parts.incoming().release(release.packetId());
-            parts.requests().updatePause();
-        } else {
-            writer.pingResponse();
-            hasUnflushedPing = true;
-            parts.requests().updatePause();
+            case Inbound.Request request -> {
+                framer.charge(request.bytes());
+                parts.requests().add(request);
+            }
+            case Inbound.Acknowledge received ->
+                parts.outgoing().acknowledged(received.type(), received.acknowledgement());
+            case Inbound.Release release -> {
+                parts.incoming().release(release.packetId());
+                parts.requests().updatePause();
+            }
+            case Inbound.Ping _ -> {
+                writer.pingResponse();
+                hasUnflushedPing = true;
+                parts.requests().updatePause();
+            }
+            case Inbound.Connect _ -> throw new IllegalStateException("PacketFramer has not refused a second CONNECT");
         }
     }
 

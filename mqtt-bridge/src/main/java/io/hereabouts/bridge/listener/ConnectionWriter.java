@@ -338,10 +338,9 @@ final class ConnectionWriter {
      * @param written runs when the packet is written to the socket, or has failed to be; may be null
      */
     void deliver(Outbound packet, long now, @Nullable Runnable written) {
-        if (packet instanceof Outbound.Publish publish) {
-            batch().addPublish(publish, now);
-        } else {
-            batch().addAcknowledgement(MqttMessageType.PUBREL, packet.packetId());
+        switch (packet) {
+            case Outbound.Publish publish -> batch().addPublish(publish, now);
+            case Outbound.Release _ -> batch().addAcknowledgement(MqttMessageType.PUBREL, packet.packetId());
         }
         if (written != null) {
             writeBatch(channel.newPromise()

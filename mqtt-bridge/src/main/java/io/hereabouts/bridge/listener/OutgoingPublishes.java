@@ -63,16 +63,19 @@ final class OutgoingPublishes {
         for (int i = 0; i < packets.size(); i++) {
             Outbound packet = packets.get(i);
             Runnable callback = i == packets.size() - 1 ? written : null;
-            if (!(packet instanceof Outbound.Publish publish)) {
-                // A resent PUBREL counts against the Receive Maximum too, although its PUBLISH was sent on an earlier
-                // connection.
-                unacknowledged.put(packet.packetId(), MqttMessageType.PUBCOMP);
-                writer.deliver(packet, now, callback);
-            } else if (publish.recipient().qos() == 0) {
-                writer.deliver(packet, now, callback);
-            } else {
-                held.add(new Held(publish, callback));
-                writeHeld(now);
+            switch (packet) {
+                case Outbound.Release _ -> {
+                    // A resent PUBREL counts against the Receive Maximum too, although its PUBLISH was sent on an
+                    // earlier connection.
+                    unacknowledged.put(packet.packetId(), MqttMessageType.PUBCOMP);
+                    writer.deliver(packet, now, callback);
+                }
+                case Outbound.Publish publish
+                when publish.recipient().qos() == 0 -> writer.deliver(packet, now, callback);
+                case Outbound.Publish publish -> {
+                    held.add(new Held(publish, callback));
+                    writeHeld(now);
+                }
             }
         }
         writer.flush();

@@ -123,12 +123,12 @@ final class PacketReader extends SimpleChannelInboundHandler<MqttMessage> {
     }
 
     private static InvalidPacketException explain(Throwable failure) {
-        if (failure instanceof MqttIdentifierRejectedException) {
-            return new InvalidPacketException(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "MQTT 3.1 needs a client id");
-        }
-        return failure instanceof TooLongFrameException
-                ? RawPackets.truncated()
-                : malformed(String.valueOf(failure.getMessage()));
+        return switch (failure) {
+            case MqttIdentifierRejectedException _ ->
+                new InvalidPacketException(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "MQTT 3.1 needs a client id");
+            case TooLongFrameException _ -> RawPackets.truncated();
+            default -> malformed(String.valueOf(failure.getMessage()));
+        };
     }
 
     private Inbound connect(MqttConnectMessage connect) {

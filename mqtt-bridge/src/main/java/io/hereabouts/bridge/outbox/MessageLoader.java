@@ -134,12 +134,13 @@ final class MessageLoader {
     private static Optional<Message> decode(TopicPartition log, ConsumerRecord<byte[], byte[]> record) {
         try {
             SpecificRecord value = record.value() == null ? null : Framing.decode(record.value());
-            if (value instanceof Delivery delivery) {
-                return Optional.of(Routed.of(log, record, delivery).message());
-            }
-            return value instanceof Publication retained
-                    ? Optional.of(Message.of(RetainedKey.parse(record.key()).entity(), retained, 0))
-                    : Optional.empty();
+            return switch (value) {
+                case Delivery delivery ->
+                    Optional.of(Routed.of(log, record, delivery).message());
+                case Publication retained ->
+                    Optional.of(Message.of(RetainedKey.parse(record.key()).entity(), retained, 0));
+                case null, default -> Optional.empty();
+            };
         } catch (UndecodableException e) {
             return Optional.empty();
         }

@@ -314,12 +314,15 @@ public final class SubscriptionTable {
 
     /** Returns the current area of a subscription's geofence; null if it has no geofence, or the area is unknown. */
     public @Nullable Area geofenceOf(Subscription subscription) {
-        Geofence geofence = subscription.constraint().geofence();
-        if (geofence instanceof Geofence.Around circle) {
-            Location location = locations.of(subscription.client());
-            return location == null ? null : circle.at(location);
-        }
-        return geofence instanceof Geofence.Resolved of ? resolvedArea(of.id()) : (Area) geofence;
+        return switch (subscription.constraint().geofence()) {
+            case null -> null;
+            case Area area -> area;
+            case Geofence.Resolved of -> resolvedArea(of.id());
+            case Geofence.Around circle -> {
+                Location location = locations.of(subscription.client());
+                yield location == null ? null : circle.at(location);
+            }
+        };
     }
 
     /**

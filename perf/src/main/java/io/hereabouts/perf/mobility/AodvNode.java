@@ -104,26 +104,29 @@ final class AodvNode extends Station {
 
     @Override
     void received(int from, Object message, double milliwatts) {
-        if (message instanceof Request request) {
-            requested(from, request);
-        } else if (message instanceof Reply reply) {
-            learn(reply.destination, from, reply.hops + 1, reply.sequence);
-            if (reply.origin != number && reply.hops < NET_DIAMETER && isValid(route(reply.origin))) {
-                route(reply.destination).hasPrecursor = true;
-                send(
-                        route(reply.origin).next,
-                        new Reply(reply.origin, reply.destination, reply.sequence, reply.hops + 1),
-                        RREP_BYTES);
+        switch (message) {
+            case Request request -> requested(from, request);
+            case Reply reply -> {
+                learn(reply.destination, from, reply.hops + 1, reply.sequence);
+                if (reply.origin != number && reply.hops < NET_DIAMETER && isValid(route(reply.origin))) {
+                    route(reply.destination).hasPrecursor = true;
+                    send(
+                            route(reply.origin).next,
+                            new Reply(reply.origin, reply.destination, reply.sequence, reply.hops + 1),
+                            RREP_BYTES);
+                }
             }
-        } else if (message instanceof RouteError error) {
-            invalidate(from, error.sequences::get);
-        } else if (message instanceof Data data && data.destination == number) {
-            simulation.delivered(number, data.publication);
-        } else if (message instanceof Data data && isValid(route(data.destination))) {
-            route(data.destination).hasPrecursor = true;
-            forward(data);
-        } else if (message instanceof Data data) {
-            broadcast(new RouteError(Map.of(data.destination, route(data.destination).sequence)), 2 * ADDRESS_BYTES);
+            case RouteError error -> invalidate(from, error.sequences::get);
+            case Data data when data.destination == number -> simulation.delivered(number, data.publication);
+            case Data data
+            when isValid(route(data.destination)) -> {
+                route(data.destination).hasPrecursor = true;
+                forward(data);
+            }
+            case Data data ->
+                broadcast(
+                        new RouteError(Map.of(data.destination, route(data.destination).sequence)), 2 * ADDRESS_BYTES);
+            default -> {}
         }
     }
 

@@ -64,12 +64,12 @@ final class ClientNode extends Station {
             attach(from);
         }
         heardAt = from == broker ? simulation.schedule.now() : heardAt;
-        if (message instanceof OverlayMessage.Pub pub) {
-            deliver(pub.publication());
-        } else if (message instanceof OverlayMessage.Rep rep) {
-            rep.publications().forEach(each -> deliver(each.publication()));
-        } else if (message instanceof OverlayMessage.Filters held && from == broker) {
-            subscriber.repair(held).forEach(this::send);
+        switch (message) {
+            case OverlayMessage.Pub pub -> deliver(pub.publication());
+            case OverlayMessage.Rep rep -> rep.publications().forEach(each -> deliver(each.publication()));
+            case OverlayMessage.Filters held
+            when from == broker -> subscriber.repair(held).forEach(this::send);
+            default -> {}
         }
     }
 

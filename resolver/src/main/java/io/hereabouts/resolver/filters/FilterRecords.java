@@ -24,25 +24,25 @@ final class FilterRecords {
     private FilterRecords() {}
 
     static ProducerRecord<byte[], byte[]> toRecord(String topic, Write write) {
-        if (write instanceof Write.PutSlice put) {
-            Slice value = new Slice(
-                    put.epochVersion().epoch(),
-                    put.epochVersion().version(),
-                    put.filter().worldVersion(),
-                    put.filter().total(),
-                    put.slice().count(),
-                    put.slice().ids().duplicate());
-            return record(topic, write, Keys.slice(put.neighborhood()), Framing.encode(value));
-        }
-        if (write instanceof Write.PutInterest put) {
-            FilterInterest value = new FilterInterest(
-                    put.epochVersion().epoch(), put.epochVersion().version(), put.requestId());
-            return record(topic, write, Keys.filterInterest(put.interest()), Framing.encode(value));
-        }
-        if (write instanceof Write.DropSlice drop) {
-            return record(topic, write, Keys.slice(drop.neighborhood()), null);
-        }
-        return record(topic, write, Keys.filterInterest(((Write.DropInterest) write).interest()), null);
+        return switch (write) {
+            case Write.PutSlice put -> {
+                Slice value = new Slice(
+                        put.epochVersion().epoch(),
+                        put.epochVersion().version(),
+                        put.filter().worldVersion(),
+                        put.filter().total(),
+                        put.slice().count(),
+                        put.slice().ids().duplicate());
+                yield record(topic, write, Keys.slice(put.neighborhood()), Framing.encode(value));
+            }
+            case Write.PutInterest put -> {
+                FilterInterest value = new FilterInterest(
+                        put.epochVersion().epoch(), put.epochVersion().version(), put.requestId());
+                yield record(topic, write, Keys.filterInterest(put.interest()), Framing.encode(value));
+            }
+            case Write.DropSlice drop -> record(topic, write, Keys.slice(drop.neighborhood()), null);
+            case Write.DropInterest drop -> record(topic, write, Keys.filterInterest(drop.interest()), null);
+        };
     }
 
     /**

@@ -58,35 +58,34 @@ final class JsonValues {
 
     /** Converts a result to JSON. A whole number loses its fraction, and a value that JSON lacks becomes null. */
     static JsonNode toJson(Object value) {
-        if (value instanceof ObjectView view) {
-            return view.node;
-        } else if (value instanceof ArrayView view) {
-            return view.node;
-        } else if (value instanceof Map<?, ?> map) {
-            ObjectNode object = NODES.objectNode();
-            map.forEach((key, member) -> object.set(key.toString(), toJson(member)));
-            return object;
-        } else if (value instanceof List<?> list) {
-            ArrayNode array = NODES.arrayNode();
-            list.forEach(element -> array.add(toJson(element)));
-            return array;
-        }
-        return scalarToJson(value);
+        return switch (value) {
+            case ObjectView view -> view.node;
+            case ArrayView view -> view.node;
+            case Map<?, ?> map -> {
+                ObjectNode object = NODES.objectNode();
+                map.forEach((key, member) -> object.set(key.toString(), toJson(member)));
+                yield object;
+            }
+            case List<?> list -> {
+                ArrayNode array = NODES.arrayNode();
+                list.forEach(element -> array.add(toJson(element)));
+                yield array;
+            }
+            default -> scalarToJson(value);
+        };
     }
 
     private static JsonNode scalarToJson(Object value) {
-        if (value instanceof Double number && (number % 1 != 0 || Math.abs(number) >= FIRST_INEXACT)) {
-            return Double.isFinite(number) ? NODES.numberNode(number) : NODES.nullNode();
-        } else if (value instanceof Number number) {
-            return NODES.numberNode(number.longValue());
-        } else if (value instanceof Boolean flag) {
-            return NODES.booleanNode(flag);
-        } else if (value instanceof CelByteString bytes) {
-            return NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
-        } else if (value instanceof String || value instanceof Instant || value instanceof Duration) {
-            return NODES.textNode(value.toString());
-        }
-        return NODES.nullNode();
+        return switch (value) {
+            case Double number
+            when number % 1 != 0 || Math.abs(number) >= FIRST_INEXACT ->
+                Double.isFinite(number) ? NODES.numberNode(number) : NODES.nullNode();
+            case Number number -> NODES.numberNode(number.longValue());
+            case Boolean flag -> NODES.booleanNode(flag);
+            case CelByteString bytes -> NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            case String _, Instant _, Duration _ -> NODES.textNode(value.toString());
+            default -> NODES.nullNode();
+        };
     }
 
     private final class ObjectView extends AbstractMap<String, Object> {

@@ -105,32 +105,24 @@ final class Operands {
     }
 
     private static String type(@Nullable Object value) {
-        if (value instanceof String) {
-            return "a string";
-        }
-        if (value instanceof Double) {
-            return "a number";
-        }
-        return value instanceof Boolean ? "a Boolean" : text(value);
+        return switch (value) {
+            case String _ -> "a string";
+            case Double _ -> "a number";
+            case Boolean _ -> "a Boolean";
+            case null, default -> text(value);
+        };
     }
 
     private static String text(@Nullable Object value) {
-        if (value == null) {
-            return "missing";
-        }
-        if (value instanceof String string) {
-            return quoted(string);
-        }
-        if (value instanceof Double number) {
-            return Math.abs(number) < 1e15 ? Decimals.format(number) : number.toString();
-        }
-        if (value instanceof List<?> list) {
-            return "a list of length " + list.size();
-        }
-        if (value instanceof Map<?, ?>) {
-            return "an object";
-        }
-        return value instanceof Boolean ? value.toString() : "null";
+        return switch (value) {
+            case null -> "missing";
+            case String string -> quoted(string);
+            case Double number -> Math.abs(number) < 1e15 ? Decimals.format(number) : number.toString();
+            case List<?> list -> "a list of length " + list.size();
+            case Map<?, ?> _ -> "an object";
+            case Boolean flag -> flag.toString();
+            default -> "null";
+        };
     }
 
     private static String quoted(String text) {

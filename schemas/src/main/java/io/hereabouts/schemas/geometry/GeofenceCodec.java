@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.GeometryRules;
+import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
 import io.hereabouts.model.geofence.Location;
@@ -130,16 +131,14 @@ public final class GeofenceCodec {
      * the same text. The geofence must be of a kind that {@link #read} returns.
      */
     public static String write(Geofence geofence) {
-        if (geofence instanceof Circle circle) {
-            return "CIRCLE (" + Decimals.format(circle.center().lon()) + " "
-                    + Decimals.format(circle.center().lat()) + ", " + Decimals.format(circle.metres()) + ")";
-        }
-        if (geofence instanceof Geofence.Around around) {
-            return "AROUND (" + Decimals.format(around.metres()) + ")";
-        }
-        return geofence instanceof Geofence.Resolved resolved
-                ? resolved.canonicalText()
-                : GeometryCodec.writeWkt(((Polygons) geofence).geometry());
+        return switch (geofence) {
+            case Circle(Location center, double metres) ->
+                "CIRCLE (" + Decimals.format(center.lon()) + " " + Decimals.format(center.lat()) + ", "
+                        + Decimals.format(metres) + ")";
+            case Geofence.Around around -> "AROUND (" + Decimals.format(around.metres()) + ")";
+            case Geofence.Resolved resolved -> resolved.canonicalText();
+            case Area area -> GeometryCodec.writeWkt(((Polygons) area).geometry());
+        };
     }
 
     /**

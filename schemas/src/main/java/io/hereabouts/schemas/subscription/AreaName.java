@@ -35,27 +35,23 @@ final class AreaName {
      * @param descriptor a canonical descriptor, or an empty string; used only if there is no geofence
      */
     static String of(@Nullable Geofence geofence, String descriptor) {
-        if (geofence instanceof Geofence.OfEntity of) {
-            return of.entity().value();
-        }
-        if (geofence instanceof Geofence.AroundEntity around) {
-            return "around(" + around.entity() + "," + rounded(around.metres()) + ")";
-        }
-        if (geofence instanceof Circle circle) {
-            return shape("circle", circle.center().lon(), circle.center().lat(), circle.metres());
-        }
-        if (geofence instanceof Geofence.Around around) {
-            return shape("around", around.metres());
-        }
-        if (geofence instanceof Polygons polygons) {
-            Coordinate center = polygons.geometry().getEnvelopeInternal().centre();
-            return shape("polygon", center.getX(), center.getY());
-        }
-        try {
-            return ofMovingStage(DescriptorParser.CANONICAL.parse(descriptor));
-        } catch (InvalidDescriptorException e) {
-            return UNNAMED;
-        }
+        return switch (geofence) {
+            case Geofence.OfEntity of -> of.entity().value();
+            case Geofence.AroundEntity around -> "around(" + around.entity() + "," + rounded(around.metres()) + ")";
+            case Circle(var center, var metres) -> shape("circle", center.lon(), center.lat(), metres);
+            case Geofence.Around around -> shape("around", around.metres());
+            case Polygons polygons -> {
+                Coordinate center = polygons.geometry().getEnvelopeInternal().centre();
+                yield shape("polygon", center.getX(), center.getY());
+            }
+            case null, default -> {
+                try {
+                    yield ofMovingStage(DescriptorParser.CANONICAL.parse(descriptor));
+                } catch (InvalidDescriptorException _) {
+                    yield UNNAMED;
+                }
+            }
+        };
     }
 
     /** Returns the entity id or the category that the moving stage refers to, if it refers to exactly one. */

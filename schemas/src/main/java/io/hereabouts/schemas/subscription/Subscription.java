@@ -1,7 +1,9 @@
 package io.hereabouts.schemas.subscription;
 
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Geofence;
+import io.hereabouts.model.geofence.Intersection;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.geofence.StageArea;
@@ -249,14 +251,16 @@ public record Subscription(
 
     /** Returns the estimated memory of a geofence, in bytes; 0 for null. */
     public static long bytes(@Nullable Geofence fence) {
-        if (fence instanceof StageArea stage) {
-            return stage.references().stream()
-                    .mapToLong(each -> REFERENCE_BYTES + (long) POSITION_BYTES * each.getNumPoints())
-                    .sum();
-        }
-        return fence instanceof Polygons polygons
-                ? (long) POSITION_BYTES * polygons.geometry().getNumPoints()
-                : fence == null ? 0 : CIRCLE_BYTES;
+        return switch (fence) {
+            case null -> 0;
+            case StageArea stage ->
+                stage.references().stream()
+                        .mapToLong(each -> REFERENCE_BYTES + (long) POSITION_BYTES * each.getNumPoints())
+                        .sum();
+            case Polygons polygons ->
+                (long) POSITION_BYTES * polygons.geometry().getNumPoints();
+            case Circle _, Intersection _, Geofence.Around _, Geofence.Resolved _ -> CIRCLE_BYTES;
+        };
     }
 
     private static long filterBytes(long levels, long characters) {

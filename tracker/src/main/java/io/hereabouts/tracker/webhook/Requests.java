@@ -222,24 +222,18 @@ final class Requests implements AutoCloseable {
 
     /** Describes a failure. Jetty's own messages are not used, because some of them contain the path of the URL. */
     private String describe(Throwable failure) {
-        if (failure instanceof TimeoutException || failure instanceof SocketTimeoutException) {
-            return "no answer within " + timeout.toSeconds() + " s";
-        }
-        if (failure instanceof UnknownHostException) {
-            return "the host name cannot be resolved";
-        }
-        if (failure instanceof ConnectException || failure instanceof NoRouteToHostException) {
-            return "cannot connect: " + failure.getMessage();
-        }
-        if (failure instanceof HttpResponseException refusal
-                && HttpMethod.CONNECT.is(refusal.getResponse().getRequest().getMethod())) {
-            return "CONNECT was answered with HTTP " + refusal.getResponse().getStatus();
-        }
-        if (failure instanceof SSLException) {
-            return "TLS has failed: " + Causes.rootOf(failure).getMessage();
-        }
-        return "the connection has ended without a valid HTTP answer ("
-                + failure.getClass().getSimpleName() + ")";
+        return switch (failure) {
+            case TimeoutException _, SocketTimeoutException _ -> "no answer within " + timeout.toSeconds() + " s";
+            case UnknownHostException _ -> "the host name cannot be resolved";
+            case ConnectException _, NoRouteToHostException _ -> "cannot connect: " + failure.getMessage();
+            case HttpResponseException refusal
+            when HttpMethod.CONNECT.is(refusal.getResponse().getRequest().getMethod()) ->
+                "CONNECT was answered with HTTP " + refusal.getResponse().getStatus();
+            case SSLException _ -> "TLS has failed: " + Causes.rootOf(failure).getMessage();
+            default ->
+                "the connection has ended without a valid HTTP answer ("
+                        + failure.getClass().getSimpleName() + ")";
+        };
     }
 
     private final class AnswerListener implements Response.Listener {

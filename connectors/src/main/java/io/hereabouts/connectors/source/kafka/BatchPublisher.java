@@ -6,6 +6,7 @@ import io.hereabouts.connectors.RecordSender;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Bad;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Good;
+import io.hereabouts.connectors.source.kafka.SourceRecords.Tombstone;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.micrometer.core.instrument.Counter;
@@ -102,17 +103,16 @@ final class BatchPublisher implements AutoCloseable {
     }
 
     private void convert(ConsumerRecord<byte[], byte[]> record) throws ConnectorException, InterruptedException {
-        SourceRecords.Outcome outcome = records.convert(record);
-        if (outcome instanceof Good usable) {
-            good.addAll(usable.mapped());
-            usable.mapped()
-                    .forEach(one -> goodBytes +=
-                            PUBLICATION_BYTES + one.publication().getPayload().remaining());
-            Optional.ofNullable(usable.rest()).ifPresent(bad::add);
-        } else if (outcome instanceof Bad deadLetter) {
-            bad.add(deadLetter);
-        } else {
-            tombstones.increment();
+        switch (records.convert(record)) {
+            case Good usable -> {
+                good.addAll(usable.mapped());
+                usable.mapped()
+                        .forEach(one -> goodBytes += PUBLICATION_BYTES
+                                + one.publication().getPayload().remaining());
+                Optional.ofNullable(usable.rest()).ifPresent(bad::add);
+            }
+            case Bad deadLetter -> bad.add(deadLetter);
+            case Tombstone _ -> tombstones.increment();
         }
     }
 

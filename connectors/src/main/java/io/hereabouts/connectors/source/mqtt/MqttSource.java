@@ -214,16 +214,16 @@ final class MqttSource implements Connector {
 
     /** Returns whether a broker or an edge has refused a CONNECT or a SUBSCRIBE for a reason that is not temporary. */
     private static boolean isRefusal(@Nullable Throwable cause) {
-        if (cause instanceof Mqtt5ConnAckException e) {
-            return MqttFailures.isPermanent(e.getMqttMessage().getReasonCode());
-        }
-        if (cause instanceof Mqtt5SubAckException e) {
-            return !e.getMqttMessage().getReasonCodes().contains(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
-        }
-        if (cause instanceof Mqtt3ConnAckException e) {
-            return e.getMqttMessage().getReturnCode() != Mqtt3ConnAckReturnCode.SERVER_UNAVAILABLE;
-        }
-        return cause instanceof Mqtt3SubAckException;
+        return switch (cause) {
+            case Mqtt5ConnAckException e ->
+                MqttFailures.isPermanent(e.getMqttMessage().getReasonCode());
+            case Mqtt5SubAckException e ->
+                !e.getMqttMessage().getReasonCodes().contains(Mqtt5SubAckReasonCode.QUOTA_EXCEEDED);
+            case Mqtt3ConnAckException e ->
+                e.getMqttMessage().getReturnCode() != Mqtt3ConnAckReturnCode.SERVER_UNAVAILABLE;
+            case Mqtt3SubAckException _ -> true;
+            case null, default -> false;
+        };
     }
 
     private static <T> T await(CompletableFuture<T> answer)

@@ -171,47 +171,56 @@ public final class Mft implements Protocol {
 
     @Override
     public void received(String peer, OverlayMessage message) {
-        if (message instanceof OverlayMessage.Heartbeat beat) {
-            tree.heard(peer, beat);
-        } else if (message instanceof OverlayMessage.Sub sub) {
-            update(peer, sub.subscriber(), sub.stamp(), route -> {
-                route.filters.add(sub.filter());
-                return new OverlayMessage.Sub(
-                        sub.subscriber(), sub.filter(), sub.stamp().after(1));
-            });
-        } else if (message instanceof OverlayMessage.Uns uns) {
-            update(peer, uns.subscriber(), uns.stamp(), route -> {
-                route.filters.remove(uns.filter());
-                return new OverlayMessage.Uns(
-                        uns.subscriber(), uns.filter(), uns.stamp().after(1));
-            });
-        } else if (message instanceof OverlayMessage.Mig mig) {
-            update(peer, mig.subscriber(), mig.stamp(), route -> {
-                if (peer.equals(mig.subscriber())) {
-                    network.send(peer, new OverlayMessage.Filters(List.copyOf(route.filters)));
+        switch (message) {
+            case OverlayMessage.Heartbeat beat -> tree.heard(peer, beat);
+            case OverlayMessage.Sub sub ->
+                update(peer, sub.subscriber(), sub.stamp(), route -> {
+                    route.filters.add(sub.filter());
+                    return new OverlayMessage.Sub(
+                            sub.subscriber(), sub.filter(), sub.stamp().after(1));
+                });
+            case OverlayMessage.Uns uns ->
+                update(peer, uns.subscriber(), uns.stamp(), route -> {
+                    route.filters.remove(uns.filter());
+                    return new OverlayMessage.Uns(
+                            uns.subscriber(), uns.filter(), uns.stamp().after(1));
+                });
+            case OverlayMessage.Mig mig ->
+                update(peer, mig.subscriber(), mig.stamp(), route -> {
+                    if (peer.equals(mig.subscriber())) {
+                        network.send(peer, new OverlayMessage.Filters(List.copyOf(route.filters)));
+                    }
+                    return new OverlayMessage.Mig(mig.subscriber(), mig.stamp().after(1));
+                });
+            case OverlayMessage.BSub all ->
+                update(peer, all.subscriber(), all.stamp(), route -> {
+                    route.filters.clear();
+                    route.filters.addAll(all.filters());
+                    return route.toBSub();
+                });
+            case OverlayMessage.BQuery query -> {
+                SubscriberRoute route = routes.get(query.subscriber());
+                if (route != null && route.stamp.t() > query.t()) {
+                    sendNewerFilters(peer, route);
                 }
-                return new OverlayMessage.Mig(mig.subscriber(), mig.stamp().after(1));
-            });
-        } else if (message instanceof OverlayMessage.BSub all) {
-            update(peer, all.subscriber(), all.stamp(), route -> {
-                route.filters.clear();
-                route.filters.addAll(all.filters());
-                return route.toBSub();
-            });
-        } else if (message instanceof OverlayMessage.BQuery query) {
-            SubscriberRoute route = routes.get(query.subscriber());
-            if (route != null && route.stamp.t() > query.t()) {
-                sendNewerFilters(peer, route);
             }
-        } else if (message instanceof OverlayMessage.BMig migration) {
-            migrated(peer, migration);
-        } else if (message instanceof OverlayMessage.Pub pub && checkTopicName(pub.publication())) {
-            forward(pub.publication(), peer);
-        } else if (message instanceof OverlayMessage.Rep rep) {
-            rep.publications().stream()
-                    .filter(each -> checkTopicName(each.publication()))
-                    .forEach(each -> replayed(peer, each));
-            flush();
+            case OverlayMessage.BMig migration -> migrated(peer, migration);
+            case OverlayMessage.Pub pub -> {
+                if (checkTopicName(pub.publication())) {
+                    forward(pub.publication(), peer);
+                }
+            }
+            case OverlayMessage.Rep rep -> {
+                rep.publications().stream()
+                        .filter(each -> checkTopicName(each.publication()))
+                        .forEach(each -> replayed(peer, each));
+                flush();
+            }
+            case OverlayMessage.Filters _,
+                    OverlayMessage.Announce _,
+                    OverlayMessage.Open _,
+                    OverlayMessage.Entries _,
+                    OverlayMessage.Close _ -> {}
         }
     }
 

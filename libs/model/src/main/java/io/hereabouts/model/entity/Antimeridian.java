@@ -203,12 +203,10 @@ public final class Antimeridian {
         List<Geometry> parts = new ArrayList<>();
         for (int i = 0; i < geometry.getNumGeometries(); i++) {
             Geometry part = geometry.getGeometryN(i);
-            if (part instanceof Polygon polygon) {
-                PolygonExtracter.getPolygons(unrolled(polygon, factory), parts);
-            } else if (part instanceof LineString line) {
-                parts.add(factory.createLineString(unrolled(line, goesBeyond(part))));
-            } else {
-                parts.add(part);
+            switch (part) {
+                case Polygon polygon -> PolygonExtracter.getPolygons(unrolled(polygon, factory), parts);
+                case LineString line -> parts.add(factory.createLineString(unrolled(line, goesBeyond(part))));
+                default -> parts.add(part);
             }
         }
         Geometry unrolled = parts.size() == 1 ? parts.get(0) : factory.buildGeometry(parts);

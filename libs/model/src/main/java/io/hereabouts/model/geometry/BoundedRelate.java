@@ -123,15 +123,15 @@ final class BoundedRelate {
      * each line, and one vertex of each ring.
      */
     private static long locatedPoints(Geometry geometry) {
-        if (geometry instanceof GeometryCollection) {
-            return MixedCollections.parts(geometry)
-                    .mapToLong(BoundedRelate::locatedPoints)
-                    .sum();
-        }
-        if (geometry instanceof Polygon polygon) {
-            return 1L + polygon.getNumInteriorRing();
-        }
-        return geometry instanceof LineString ? 2 : 1;
+        return switch (geometry) {
+            case GeometryCollection _ ->
+                MixedCollections.parts(geometry)
+                        .mapToLong(BoundedRelate::locatedPoints)
+                        .sum();
+            case Polygon polygon -> 1L + polygon.getNumInteriorRing();
+            case LineString _ -> 2;
+            default -> 1;
+        };
     }
 
     private HPRtree chains() {

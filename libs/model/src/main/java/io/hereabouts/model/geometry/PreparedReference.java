@@ -5,7 +5,6 @@ import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Antimeridian;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Relation;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -84,16 +83,16 @@ public final class PreparedReference {
      * result false is certain, but true may be a false positive.
      */
     boolean mayBe(boolean value, Condition condition, Geometry point, double metres, WorkBudget budget) {
-        if (condition instanceof Condition.Not not) {
-            return mayBe(!value, not.negated(), point, metres, budget);
-        }
-        if (condition instanceof Condition.Related related) {
-            return isRelated(point, related, budget) == value || mayChange(!value, related, point, metres, budget);
-        }
-        boolean isAnd = condition instanceof Condition.And;
-        List<Condition> parts = isAnd ? ((Condition.And) condition).all() : ((Condition.Or) condition).any();
         Predicate<Condition> test = part -> mayBe(value, part, point, metres, budget);
-        return isAnd == value ? parts.stream().allMatch(test) : parts.stream().anyMatch(test);
+        return switch (condition) {
+            case Condition.Not not -> mayBe(!value, not.negated(), point, metres, budget);
+            case Condition.Related related ->
+                isRelated(point, related, budget) == value || mayChange(!value, related, point, metres, budget);
+            case Condition.And(var all) ->
+                value ? all.stream().allMatch(test) : all.stream().anyMatch(test);
+            case Condition.Or(var any) ->
+                value ? any.stream().anyMatch(test) : any.stream().allMatch(test);
+        };
     }
 
     /**

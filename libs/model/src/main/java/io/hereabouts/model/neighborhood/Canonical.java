@@ -173,10 +173,10 @@ final class Canonical {
     }
 
     private static String reference(Reference reference) {
-        if (reference instanceof Reference.ToEntity entity) {
-            return quoted(entity.id().value());
-        }
-        return "{\"wkt\":" + quoted(((Reference.ToGeometry) reference).wkt()) + "}";
+        return switch (reference) {
+            case Reference.ToEntity entity -> quoted(entity.id().value());
+            case Reference.ToGeometry inline -> "{\"wkt\":" + quoted(inline.wkt()) + "}";
+        };
     }
 
     private static String numbers(List<Integer> indexes) {

@@ -91,12 +91,13 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
             return Optional.empty();
         }
         properties.put(written.has(KEYS.geofence()) ? KEYS.geofenceId() : KEYS.neighborhoodId(), List.of(name));
-        ConstraintParser.Result result = parser.parse(key -> properties.getOrDefault(key, List.of()));
-        if (result instanceof ConstraintParser.Invalid invalid) {
-            written.problem("", invalid.text());
-            return Optional.empty();
-        }
-        return Optional.of((ConstraintParser.Valid) result);
+        return switch (parser.parse(key -> properties.getOrDefault(key, List.of()))) {
+            case ConstraintParser.Valid valid -> Optional.of(valid);
+            case ConstraintParser.Invalid invalid -> {
+                written.problem("", invalid.text());
+                yield Optional.empty();
+            }
+        };
     }
 
     /**

@@ -103,21 +103,23 @@ public final class MqttFailures {
 
     private static Optional<BrokerAnswer> answerIn(Throwable cause) {
         Mqtt5Message packet = cause instanceof Mqtt5MessageException refused ? refused.getMqttMessage() : null;
-        if (packet instanceof Mqtt5SubAck ack) {
-            List<Mqtt5SubAckReasonCode> codes = ack.getReasonCodes();
-            return Optional.of(new BrokerAnswer(
-                    codes.stream().filter(Mqtt5ReasonCode::isError).findFirst().orElse(codes.get(0)),
-                    ack.getReasonString()));
-        } else if (packet instanceof Mqtt5PubAck ack) {
-            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
-        } else if (packet instanceof Mqtt5PubRec ack) {
-            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
-        } else if (packet instanceof Mqtt5ConnAck ack) {
-            return Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
-        } else if (packet instanceof Mqtt5Disconnect disconnect) {
-            return Optional.of(new BrokerAnswer(disconnect.getReasonCode(), disconnect.getReasonString()));
-        }
-        return Optional.empty();
+        return switch (packet) {
+            case Mqtt5SubAck ack -> {
+                List<Mqtt5SubAckReasonCode> codes = ack.getReasonCodes();
+                yield Optional.of(new BrokerAnswer(
+                        codes.stream()
+                                .filter(Mqtt5ReasonCode::isError)
+                                .findFirst()
+                                .orElse(codes.get(0)),
+                        ack.getReasonString()));
+            }
+            case Mqtt5PubAck ack -> Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+            case Mqtt5PubRec ack -> Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+            case Mqtt5ConnAck ack -> Optional.of(new BrokerAnswer(ack.getReasonCode(), ack.getReasonString()));
+            case Mqtt5Disconnect disconnect ->
+                Optional.of(new BrokerAnswer(disconnect.getReasonCode(), disconnect.getReasonString()));
+            case null, default -> Optional.empty();
+        };
     }
 
     /**

@@ -92,9 +92,11 @@ public final class PemFiles {
         try {
             return loader.load();
         } catch (IOException e) {
-            String why = e instanceof NoSuchFileException
-                    ? "no such file"
-                    : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            String why = switch (e) {
+                case NoSuchFileException _ -> "no such file";
+                case AccessDeniedException _ -> "permission denied";
+                default -> e.getMessage();
+            };
             throw new IllegalArgumentException(what + ": cannot be read: " + why, e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IllegalArgumentException(what + ": " + e.getMessage(), e);

@@ -118,10 +118,12 @@ final class PairWording {
     }
 
     private static List<Condition> parts(Condition condition) {
-        if (condition instanceof Condition.Not not) {
-            return List.of(not.negated());
-        }
-        return condition instanceof Condition.And and ? and.all() : ((Condition.Or) condition).any();
+        return switch (condition) {
+            case Condition.Related _ -> List.of();
+            case Condition.Not not -> List.of(not.negated());
+            case Condition.And and -> and.all();
+            case Condition.Or or -> or.any();
+        };
     }
 
     private boolean has(Relation relation) {

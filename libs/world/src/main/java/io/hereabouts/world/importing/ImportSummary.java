@@ -81,15 +81,17 @@ public record ImportSummary(
          * @param idMayRepeat false if no other feature can have the same id, which saves the memory for the id
          */
         public void add(Feature feature, boolean idMayRepeat) {
-            if (feature instanceof Feature.Entity read) {
-                add(read.entity(), idMayRepeat);
-                repaired += read.repaired() == null ? 0 : 1;
-            } else if (feature instanceof Feature.Bad wrong) {
-                bad++;
-                incomplete += wrong.incomplete() ? 1 : 0;
-                repairable += wrong.repairable() ? 1 : 0;
-            } else {
-                skipped++;
+            switch (feature) {
+                case Feature.Entity read -> {
+                    add(read.entity(), idMayRepeat);
+                    repaired += read.repaired() == null ? 0 : 1;
+                }
+                case Feature.Bad wrong -> {
+                    bad++;
+                    incomplete += wrong.incomplete() ? 1 : 0;
+                    repairable += wrong.repairable() ? 1 : 0;
+                }
+                case Feature.Skipped _ -> skipped++;
             }
         }
 

@@ -39,19 +39,13 @@ public record Ack(int code, String reason) {
             cause = cause.getCause();
         }
         Object packet = cause instanceof Mqtt5MessageException e ? e.getMqttMessage() : cause;
-        if (packet instanceof Mqtt5SubAck suback) {
-            return of(suback.getReasonCodes().get(0), suback.getReasonString());
-        }
-        if (packet instanceof Mqtt5PubAck puback) {
-            return of(puback.getReasonCode(), puback.getReasonString());
-        }
-        if (packet instanceof Mqtt5PubRec pubrec) {
-            return of(pubrec.getReasonCode(), pubrec.getReasonString());
-        }
-        if (packet instanceof Mqtt5Disconnect disconnect) {
-            return of(disconnect.getReasonCode(), disconnect.getReasonString());
-        }
-        return new Ack(-1, String.valueOf(packet));
+        return switch (packet) {
+            case Mqtt5SubAck suback -> of(suback.getReasonCodes().get(0), suback.getReasonString());
+            case Mqtt5PubAck puback -> of(puback.getReasonCode(), puback.getReasonString());
+            case Mqtt5PubRec pubrec -> of(pubrec.getReasonCode(), pubrec.getReasonString());
+            case Mqtt5Disconnect disconnect -> of(disconnect.getReasonCode(), disconnect.getReasonString());
+            default -> new Ack(-1, String.valueOf(packet));
+        };
     }
 
     private static Ack of(Mqtt5ReasonCode code, Optional<MqttUtf8String> reason) {

@@ -13,16 +13,12 @@ final class Relations {
     private Relations() {}
 
     static boolean holds(Condition condition, Geometry candidate, Geometry reference) {
-        if (condition instanceof Condition.And and) {
-            return and.all().stream().allMatch(c -> holds(c, candidate, reference));
-        }
-        if (condition instanceof Condition.Or or) {
-            return or.any().stream().anyMatch(c -> holds(c, candidate, reference));
-        }
-        if (condition instanceof Condition.Not not) {
-            return !holds(not.negated(), candidate, reference);
-        }
-        return related((Condition.Related) condition, candidate, reference);
+        return switch (condition) {
+            case Condition.And and -> and.all().stream().allMatch(c -> holds(c, candidate, reference));
+            case Condition.Or or -> or.any().stream().anyMatch(c -> holds(c, candidate, reference));
+            case Condition.Not not -> !holds(not.negated(), candidate, reference);
+            case Condition.Related related -> related(related, candidate, reference);
+        };
     }
 
     private static boolean related(Condition.Related r, Geometry candidate, Geometry reference) {
