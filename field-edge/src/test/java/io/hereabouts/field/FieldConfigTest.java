@@ -30,7 +30,7 @@ class FieldConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         field.uplink=host:1883 | expected mqtt://host:port
         field.uplink=mqtt://user:secret@host | set field.username
         field.uplink=mqtt://host field.cafile=ca.pem | does not begin with mqtts://

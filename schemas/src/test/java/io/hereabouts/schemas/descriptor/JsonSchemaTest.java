@@ -29,7 +29,7 @@ class JsonSchemaTest {
 
     private final ObjectMapper json = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
     private final DescriptorParser parser = new DescriptorParser(DescriptorLimits.DEFAULT);
     private final Schema schema = load();

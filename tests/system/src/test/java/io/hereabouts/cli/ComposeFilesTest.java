@@ -154,7 +154,7 @@ class ComposeFilesTest {
                 .containsPattern("(?m)^FROM postgres:16-[a-z]+$");
         assertThat(Path.of("../../deploy/docker/Dockerfile"))
                 .content()
-                .doesNotContainPattern("temurin[:-](?!25-jre-[a-z]+ |17-(?!jre)[a-z]+ )");
+                .doesNotContainPattern("temurin[:-](?!25-jre-[a-z]+ |25-(?!jre)[a-z]+ )");
     }
 
     @ParameterizedTest

@@ -45,6 +45,7 @@ class HereaboutsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "nonsense|nonsense",
                 "sub|--topic",
@@ -101,7 +102,7 @@ class HereaboutsTest {
                 "world import --sql ; --from-url jdbc:postgresql://x/y|--sql: the query is empty",
                 "world import x --category a --delete-missing|--delete-missing needs --yes without a terminal",
                 "world delete|give exactly one of: ids, --category or --all",
-                "'world delete '|entity id is empty",
+                "`world delete `|entity id is empty",
                 "world export --format shape|--format is 'shape', expected geojson or geojson-seq",
                 "world export --category /|--category: ",
                 "world validate x --manifest y|give exactly one of: files, --manifest or --sql",

@@ -37,8 +37,9 @@ class TopicFilterTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
-                "''|topic filter is empty",
+                "``|topic filter is empty",
                 "a/#/b|'#' at index 2 before the last level",
                 "#/|'#' at index 0 before the last level",
                 "a#|'#' at index 1, but a wildcard must occupy a whole level",

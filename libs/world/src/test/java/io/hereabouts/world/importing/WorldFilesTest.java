@@ -82,6 +82,7 @@ final class WorldFilesTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "{\"type\":\"Feature\"} | expected a FeatureCollection, found 'Feature'",
                 "12 | expected a FeatureCollection",
