@@ -472,10 +472,13 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <!-- The disabled checks object to habits of this project: private fixtures in JUnit's fields, named
+                   templates, and returning List.of() early from a method whose callers only read the result. -->
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.scope}
+                  -Xep:ExposedPrivateType:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF
                   -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
                   -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>

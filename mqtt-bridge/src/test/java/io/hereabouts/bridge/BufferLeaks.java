@@ -57,8 +57,8 @@ public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {
         var queue = new ReferenceQueue<Object>();
         var garbage = new WeakReference<>(new Object(), queue);
         System.gc();
-        assertThat(queue.remove(Duration.ofMinutes(1).toMillis()) == garbage)
+        assertThat(queue.remove(Duration.ofMinutes(1).toMillis()))
                 .as("garbage was collected")
-                .isTrue();
+                .isSameAs(garbage);
     }
 }

@@ -87,6 +87,7 @@ final class SinkProducer {
     }
 
     /** Sends the pending records again if a newer timestamp can help, and otherwise reports the error of a write. */
+    @SuppressWarnings("ReferenceEquality") // the same producer
     private void recover(OrderedProducer failed, Write write, Exception error) {
         if (failed != producer || !pending.contains(write)) {
             return;

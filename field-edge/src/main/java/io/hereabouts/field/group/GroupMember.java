@@ -76,7 +76,7 @@ public final class GroupMember implements Protocol.Host, Protocol.Network {
     private final List<Entry> appended = new ArrayList<>();
     private final List<BiConsumer<String, Set<Filter>>> listeners = new CopyOnWriteArrayList<>();
 
-    /** The time of the last message from each peer, by {@link JournalThread#ticks}. */
+    /** The time of the last message from each peer, by the monotonic clock, in milliseconds. */
     private final NavigableMap<String, Long> peers = new TreeMap<>();
 
     /** The end offset of the journal at the time when each client's session moved to this edge, by client id. */

@@ -38,7 +38,7 @@ public final class Demands {
      * clocks, because the wall clock of a field edge can jump.
      *
      * @param heardAt the time by the wall clock, in milliseconds since 1970
-     * @param ticks the time by {@link JournalThread#ticks}
+     * @param ticks the time by the monotonic clock, in milliseconds
      */
     private record OfPeer(Set<Demand> demands, long heardAt, long ticks) {}
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
@@ -12,7 +11,6 @@ import com.networknt.schema.SpecificationVersion;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.testkit.docs.GeneratedSection;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +30,6 @@ class RulesSchemaTest {
     private static final JsonNode ROOT = RulesSchema.bundled();
     private static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
             .getSchema(ROOT.toString());
-    private static final YAMLMapper YAML = new YAMLMapper();
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern YAML_BLOCK =
             Pattern.compile("^```yaml\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
@@ -145,7 +142,7 @@ class RulesSchemaTest {
                 "webhooks: {hook: {events: '#', url: 'ftp://example.org/'}}",
                 "silence: {vans: {after: 5, topic: '$SYS/#'}}"
             })
-    void shouldRefuseWhatTheParserRefuses(String document) throws IOException {
+    void shouldRefuseWhatTheParserRefuses(String document) {
         assertThat(SCHEMA.validate(document, InputFormat.YAML)).isNotEmpty();
         assertThatThrownBy(() -> parse(document)).isInstanceOf(InvalidDocumentException.class);
     }

@@ -60,8 +60,8 @@ public record CsvSample(Charset encoding, char separator, TableSample table) {
                         .map(each -> new CsvSample(charset, each, parse(lines, each)))
                         .toList(),
                 Comparator.comparing((CsvSample each) -> each.table.columns().size() > 1)
-                        .thenComparing(each -> each.table.rows().size())
-                        .thenComparing(each -> each.table.columns().size()));
+                        .thenComparingInt(each -> each.table.rows().size())
+                        .thenComparingInt(each -> each.table.columns().size()));
         if (best.table.columns().size() > MAX_COLUMNS) {
             throw new IOException("the header has more than " + MAX_COLUMNS + " columns");
         }

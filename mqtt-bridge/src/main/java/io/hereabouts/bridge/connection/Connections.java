@@ -145,7 +145,7 @@ public final class Connections implements AutoCloseable {
 
     /**
      * Starts processing the CONNECT of a new connection. The outcome is reported later, by
-     * {@link ClientTransport#accept} or {@link ClientTransport#refuse}.
+     * {@link ClientTransport#accept} or {@link ClientTransport#disconnect}.
      */
     public void connect(ConnectPacket packet, ClientTransport transport) {
         var client = new Client(

@@ -75,19 +75,15 @@ final class WrittenPackets {
     /** Returns the type of a packet, its packet id and its error, such as {@code PUBACK 7 NOT_AUTHORIZED}. */
     static String describe(MqttMessage packet) {
         String type = packet.fixedHeader().messageType().name();
-        Object header = packet.variableHeader();
-        if (header instanceof MqttConnAckVariableHeader connack) {
-            return type + error(connack.connectReturnCode().byteValue());
-        } else if (header instanceof MqttPubReplyMessageVariableHeader reply) {
-            return type + " " + reply.messageId() + error(reply.reasonCode());
-        } else if (header instanceof MqttMessageIdVariableHeader answer) {
-            return type + " " + answer.messageId();
-        } else if (header instanceof MqttPublishVariableHeader publish) {
-            return type + " " + Math.max(0, publish.packetId());
-        } else if (header instanceof MqttReasonCodeAndPropertiesVariableHeader disconnect) {
-            return type + error(disconnect.reasonCode());
-        }
-        return type;
+        return switch (packet.variableHeader()) {
+            case MqttConnAckVariableHeader connack ->
+                type + error(connack.connectReturnCode().byteValue());
+            case MqttPubReplyMessageVariableHeader reply -> type + " " + reply.messageId() + error(reply.reasonCode());
+            case MqttMessageIdVariableHeader answer -> type + " " + answer.messageId();
+            case MqttPublishVariableHeader publish -> type + " " + Math.max(0, publish.packetId());
+            case MqttReasonCodeAndPropertiesVariableHeader disconnect -> type + error(disconnect.reasonCode());
+            case null, default -> type;
+        };
     }
 
     /** Returns the name of an error of MQTT 5, or the number of an error of MQTT 3. */

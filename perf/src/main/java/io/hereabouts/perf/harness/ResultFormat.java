@@ -112,6 +112,7 @@ public final class ResultFormat {
     }
 
     /** Appends one formatted line, without trailing spaces and independent of the default locale. */
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would need a library.
     private static void line(StringBuilder text, String format, Object... args) {
         text.append(String.format(Locale.ROOT, format, args).stripTrailing()).append('\n');
     }

@@ -183,14 +183,12 @@ final class SimulatedFilters {
     }
 
     private static String key(Write write) {
-        if (write instanceof Write.PutSlice w) {
-            return sliceKey(w.partition(), w.neighborhood());
-        } else if (write instanceof Write.DropSlice w) {
-            return sliceKey(w.partition(), w.neighborhood());
-        } else if (write instanceof Write.PutInterest w) {
-            return interestKey(w.partition(), w.interest());
-        }
-        return interestKey(write.partition(), ((Write.DropInterest) write).interest());
+        return switch (write) {
+            case Write.PutSlice w -> sliceKey(w.partition(), w.neighborhood());
+            case Write.DropSlice w -> sliceKey(w.partition(), w.neighborhood());
+            case Write.PutInterest w -> interestKey(w.partition(), w.interest());
+            case Write.DropInterest w -> interestKey(w.partition(), w.interest());
+        };
     }
 
     private static @Nullable String value(Write write) {

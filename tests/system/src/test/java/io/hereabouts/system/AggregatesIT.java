@@ -181,18 +181,19 @@ class AggregatesIT {
                             each.detector))
                     .toList()
                     .forEach(CompletableFuture::join);
-            if (hour == 1) {
-                victim.kill();
-            } else if (hour == 2) {
-                expand();
-            } else if (hour == 3) {
-                String point = world.get(1).geometry().getInteriorPoint().toText();
-                change(
-                        ChangeSet.upsert(List.of(site(moved, point))),
-                        "UPDATE site SET shape = '%s' WHERE id = '%s'".formatted(point, moved));
-                change(
-                        ChangeSet.delete(List.of(EntityId.of(deleted))),
-                        "DELETE FROM site WHERE id = '%s'".formatted(deleted));
+            switch (hour) {
+                case 1 -> victim.kill();
+                case 2 -> expand();
+                case 3 -> {
+                    String point = world.get(1).geometry().getInteriorPoint().toText();
+                    change(
+                            ChangeSet.upsert(List.of(site(moved, point))),
+                            "UPDATE site SET shape = '%s' WHERE id = '%s'".formatted(point, moved));
+                    change(
+                            ChangeSet.delete(List.of(EntityId.of(deleted))),
+                            "DELETE FROM site WHERE id = '%s'".formatted(deleted));
+                }
+                default -> {}
             }
             awaitResults(EXPECTED_TRAFFIC.formatted(hour));
         }

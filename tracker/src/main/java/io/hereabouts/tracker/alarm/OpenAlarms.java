@@ -106,7 +106,7 @@ final class OpenAlarms {
         List<Integer> holders = open == null || (alarm.clearsFromAnyTopic(isRaised) && !hasNoValue)
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
-        boolean isHolder = holders.remove((Integer) topics.current());
+        boolean isHolder = holders.remove(/* element */ (Integer) topics.current());
         holders.removeIf(topics::hasStopped);
         Verdict verdict = hasNoValue
                 ? Verdict.FALSE

@@ -71,7 +71,7 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
         for (TrackerEvent event : caused) {
             boolean isBeginning = event.name().equals("enter") || event.name().equals(EventTopics.RAISED);
             events.add(event.markLate(gap.getUntil()));
-            if (!isBeginning && reported.remove((Integer) hashOf(event))) {
+            if (!isBeginning && reported.remove(/* element */ (Integer) hashOf(event))) {
                 hide(events, events.size() - 1);
             }
         }
@@ -93,7 +93,7 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
     /** Takes back a late event if the message after its gap has caused the same event, and returns the new gap. */
     public static Gap withdraw(Gap gap, List<TrackerEvent> events, int index) {
         List<Integer> reported = new ArrayList<>(gap.getReported());
-        if (reported.remove((Integer) hashOf(events.get(index)))) {
+        if (reported.remove(/* element */ (Integer) hashOf(events.get(index)))) {
             hide(events, index);
         }
         return new Gap(gap.getSince(), gap.getUntil(), reported, gap.getTimerStart());

@@ -176,6 +176,7 @@ public final class NodingCost {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same line
     private void chargePair(Coordinate[] a, int i, Coordinate[] b, int j) {
         budget.spend(SEGMENT_PAIR_STEPS);
         if (a == b && Math.abs(i - j) == 1) {

@@ -232,7 +232,7 @@ class FilterIndexOracleTest {
             expected.forEach((group, members) -> assertThat(chosen.get(group))
                     .as("%s of %s", entity, group)
                     .isEqualTo(members.stream()
-                            .max(Comparator.comparing(
+                            .max(Comparator.comparingLong(
                                     m -> Rendezvous.weight(Rendezvous.hash(entity), Rendezvous.hash(m))))
                             .orElseThrow()));
         }

@@ -92,7 +92,7 @@ public record RuleGuess(
         return PatternGuess.group(examples).entrySet().stream()
                 .limit(MAX_GUESSES)
                 .map(group -> guess(group.getKey(), group.getValue()))
-                .sorted(Comparator.comparing((RuleGuess guess) -> ReadyRule.positionOf(guess.topic()))
+                .sorted(Comparator.comparingInt((RuleGuess guess) -> ReadyRule.positionOf(guess.topic()))
                         .thenComparing(guess -> !guess.rule().containsKey("location"))
                         .thenComparing(guess -> !guess.rule().containsKey("entity"))
                         .thenComparing(RuleGuess::topic))

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.Set;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
 import javax.xml.stream.util.StreamReaderDelegate;
 
 /**
@@ -36,20 +35,21 @@ final class BoundedXml extends StreamReaderDelegate {
     public int next() throws XMLStreamException {
         tokenBytes = 0;
         int event = super.next();
-        if (event == XMLStreamReader.START_ELEMENT) {
-            if (++depth > MAX_DEPTH) {
-                throw new XMLStreamException(
-                        "the elements are nested to a depth of more than " + MAX_DEPTH, getLocation());
+        switch (event) {
+            case START_ELEMENT -> {
+                if (++depth > MAX_DEPTH) {
+                    throw new XMLStreamException(
+                            "the elements are nested to a depth of more than " + MAX_DEPTH, getLocation());
+                }
+                names.add(getLocalName());
+                for (int i = 0; i < getAttributeCount(); i++) {
+                    names.add(getAttributePrefix(i));
+                    names.add(getAttributeLocalName(i));
+                }
             }
-            names.add(getLocalName());
-            for (int i = 0; i < getAttributeCount(); i++) {
-                names.add(getAttributePrefix(i));
-                names.add(getAttributeLocalName(i));
-            }
-        } else if (event == XMLStreamReader.END_ELEMENT) {
-            depth--;
-        } else if (event == XMLStreamReader.PROCESSING_INSTRUCTION) {
-            names.add(getPITarget());
+            case END_ELEMENT -> depth--;
+            case PROCESSING_INSTRUCTION -> names.add(getPITarget());
+            default -> {}
         }
         if (names.size() > MAX_NAMES) {
             throw new XMLStreamException(
