@@ -636,7 +636,6 @@
                     <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
                     <includes>**/*LICENSE*,**/*NOTICE*,**/COPYING*,**/license*.txt,**/about.html</includes>
                     <excludes>**/*.class</excludes>
-                    <silent>true</silent>
                   </configuration>
                 </execution>
                 <execution>
