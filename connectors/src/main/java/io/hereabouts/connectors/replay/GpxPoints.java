@@ -59,6 +59,9 @@ final class GpxPoints implements Lines {
     static GpxPoints of(Path file, InputStream in) throws DamagedFileException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        // Without a DTD, no entity can expand. These limits would only refuse a file with 100,000 escapes like &amp;.
+        factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
+        factory.setProperty("jdk.xml.totalEntitySizeLimit", 0);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         try {
             XMLStreamReader xml = factory.createXMLStreamReader(in);

@@ -133,6 +133,15 @@ class GpxReplayTest extends InMemoryReplay {
     }
 
     @Test
+    void shouldReadMoreEscapesThanTheJdkAllowsByDefault() throws Exception {
+        String waypoints = "<wpt lat='1' lon='1'><desc>&lt;br&gt;</desc></wpt>".repeat(60_000);
+
+        assertThat(replay(file("a.gpx", "<gpx>", waypoints, "<trk><trkseg>", point(1), CLOSE))
+                        .sent())
+                .isOne();
+    }
+
+    @Test
     void shouldNotResolveExternalEntities() throws Exception {
         Path file = file(
                 "a.gpx",

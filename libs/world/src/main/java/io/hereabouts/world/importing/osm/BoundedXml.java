@@ -27,6 +27,9 @@ final class BoundedXml extends StreamReaderDelegate {
     BoundedXml(InputStream in) throws XMLStreamException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        // Without a DTD, no entity can expand. These limits would only refuse a file with 100,000 escapes like &amp;.
+        factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
+        factory.setProperty("jdk.xml.totalEntitySizeLimit", 0);
         factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
         setParent(factory.createXMLStreamReader(new Counting(in)));
     }

@@ -65,6 +65,16 @@ final class OsmXmlTest {
         assertThat(read.text("node/9000")).isEqualTo("[shop/s9000] POINT (2 1)");
     }
 
+    @Test
+    void shouldReadMoreEscapesThanTheJdkAllowsByDefault() throws Exception {
+        String nodes = IntStream.rangeClosed(1, 2_000)
+                .mapToObj(n -> "<node id='%d' lat='1' lon='2'><tag k='shop' v='s'/><tag k='name' v='%s'/></node>"
+                        .formatted(n, "&amp;".repeat(60)))
+                .collect(Collectors.joining());
+
+        assertThat(read("<osm>" + nodes + "</osm>").summary().entities()).isEqualTo(2_000);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
