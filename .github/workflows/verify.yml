@@ -68,7 +68,7 @@ jobs:
         with:
           cache: maven
       # With micromamba, ./verify installs Helm and the Kubernetes control plane. PostGIS runs in a container.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: ./verify helm
       - if: failure()
         uses: actions/upload-artifact@v7
