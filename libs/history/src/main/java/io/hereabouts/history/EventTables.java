@@ -31,11 +31,12 @@ final class EventTables {
         }
         markMoving(sql, moving);
         List<Event> events = Erasures.withoutErasedEncounters(sql, all);
-        sql.batch("""
+        String insert = """
                 INSERT INTO events (entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,
                     distance, reason, replayed, late, arrived, excerpt, payload)
                 VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-                ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""", events.stream().filter(event -> event.json() != null).toList(), EventTables::eventRow);
+                ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""";
+        sql.batch(insert, events.stream().filter(event -> event.json() != null).toList(), EventTables::eventRow);
         VisitTable.apply(sql, events);
         SizeLimit.countWithEvents(sql, events, Event::arrived, SizeLimit::bytesOf);
     }

@@ -376,10 +376,11 @@ final class SnapshotSearch {
         }
         String hasBegun = byArrival ? "coalesce(enter_arrived, arrived) <= ?" : "entered <= ?";
         String order = byArrival ? "arrived DESC, exited IS NULL DESC" : "entered DESC";
+        String rows = Sql.rows(entities.size(), 1);
         String join = """
                 (WITH listed (listed_id) AS (%1$s) SELECT * FROM listed) found JOIN visits ON visits.%2$s = (
                     SELECT %2$s FROM visits WHERE entity = listed_id AND geofence = ? AND %3$s
-                    ORDER BY %4$s LIMIT 1)""".formatted(Sql.rows(entities.size(), 1), sql.dialect().rowId(), hasBegun, order);
+                    ORDER BY %4$s LIMIT 1)""".formatted(rows, sql.dialect().rowId(), hasBegun, order);
         List<Object> values = new ArrayList<>(entities);
         Collections.addAll(values, geofence, selection.at());
         Select open = new Select("entity, replayed, collection, entered, arrived", join, values)

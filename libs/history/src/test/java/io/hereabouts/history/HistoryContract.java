@@ -1257,10 +1257,11 @@ abstract class HistoryContract {
         new Partition().add(NOON, GARAGE, item(CHANGE, NOON, "1")).recordWith(FLEET);
         database.write(sql -> {
             String table = MessageSegment.all(sql).get(0).table();
-            sql.update("""
+            String insert = """
                     WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
                     INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic, shape)
-                    SELECT 'scooter/' || n, time, hash, 0, ?, replayed, topic, shape FROM numbers, %1$s""".formatted(table), SnapshotSearch.MAX_ENTITIES, minute(1));
+                    SELECT 'scooter/' || n, time, hash, 0, ?, replayed, topic, shape FROM numbers, %1$s""".formatted(table);
+            sql.update(insert, SnapshotSearch.MAX_ENTITIES, minute(1));
             sql.update(
                     "INSERT INTO removals SELECT false, entity, ? FROM " + table + " WHERE arrived > ?", day(1), NOON);
             // These statistics say that no removal is early enough, which favors the index of the arrival times.
@@ -1419,11 +1420,14 @@ abstract class HistoryContract {
     @Test
     void shouldRefuseASnapshotOfTooManyEntitiesBeforeReadingAny() throws Exception {
         new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "1")).recordWith(FLEET);
-        database.write(sql -> sql.update(
-                """
+        String insert = """
                 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
                 INSERT INTO %1$s (entity, time, hash, kafka_offset, arrived, replayed, topic)
-                SELECT 'bike/' || n, time, hash, 0, arrived, replayed, topic FROM numbers, %1$s""".formatted(MessageSegment.during(sql, TimeRange.ALL).get(0).table()), SnapshotSearch.MAX_ENTITIES));
+                SELECT 'bike/' || n, time, hash, 0, arrived, replayed, topic FROM numbers, %1$s""";
+        database.write(sql -> sql.update(
+                insert.formatted(
+                        MessageSegment.during(sql, TimeRange.ALL).get(0).table()),
+                SnapshotSearch.MAX_ENTITIES));
         var all = new SnapshotSelection(NOON, null, new EntityPattern("", true), null);
 
         assertThatThrownBy(() -> queries.snapshot(all, NOON, (id, state) -> fail("has read " + id)))

@@ -281,8 +281,9 @@ public abstract class ResolutionContract extends WorldFixture {
         setTier("outside", "gold");
         setTier("through", "3");
 
-        assertThat(resolve("""
-                {"stages": [{%s "categories": ["road", "kiosk"], "filter": "%s"}]}""".formatted(members, filter))).containsExactly(words(expected));
+        String descriptor = """
+                {"stages": [{%s "categories": ["road", "kiosk"], "filter": "%s"}]}""".formatted(members, filter);
+        assertThat(resolve(descriptor)).containsExactly(words(expected));
     }
 
     @Test
@@ -312,8 +313,9 @@ public abstract class ResolutionContract extends WorldFixture {
         }
         world.apply(sites.build());
 
-        assertThatThrownBy(() -> resolve("""
-                {"stages": [{"categories": ["site"], "filter": "properties.note.matches('[ab]{200}[cd]')"}]}""")).hasMessageContaining("took longer than the limit");
+        String descriptor = """
+                {"stages": [{"categories": ["site"], "filter": "properties.note.matches('[ab]{200}[cd]')"}]}""";
+        assertThatThrownBy(() -> resolve(descriptor)).hasMessageContaining("took longer than the limit");
     }
 
     @Test

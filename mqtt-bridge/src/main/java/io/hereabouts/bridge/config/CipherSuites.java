@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/** The cipher suites of the encrypted listeners, which are the same on every version of Java. Stateless. */
+/** The cipher suites of the encrypted listeners. Stateless. */
 public final class CipherSuites {
 
     /**

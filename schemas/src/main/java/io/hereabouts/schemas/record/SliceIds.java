@@ -92,8 +92,7 @@ public final class SliceIds {
     }
 
     private static byte[] deflate(byte[] plain, int level) {
-        Deflater deflater = new Deflater(level);
-        try {
+        try (Deflater deflater = new Deflater(level)) {
             deflater.setInput(plain);
             deflater.finish();
             ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 2 + 16);
@@ -102,8 +101,6 @@ public final class SliceIds {
                 out.write(buffer, 0, deflater.deflate(buffer));
             }
             return out.toByteArray();
-        } finally {
-            deflater.end();
         }
     }
 

@@ -131,7 +131,9 @@ final class ControlPlane implements AutoCloseable {
 
     private void report(String namespace, String pod, String phase) {
         String status = """
-                {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}""".formatted(phase, phase.equals("Running") ? "True" : "False", Instant.now());
+                {"status": {"phase": "%s",
+                 "conditions": [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}
+                """.formatted(phase, phase.equals("Running") ? "True" : "False", Instant.now());
         // The patch fails if a controller has deleted the pod in the meantime, and that is harmless.
         var _ = run("kubectl", "-n", namespace, "patch", "pod", pod, "--subresource=status", "-p", status);
     }

@@ -41,9 +41,10 @@ class ReleaseIT {
         Path archive =
                 Path.of("../../cli/target", "hereabouts-" + VERSION + ".tar.gz").toAbsolutePath();
         home = directory.resolve("with space").resolve("hereabouts-" + VERSION);
-        ShellCommand.run("""
+        String unpack = """
                 mkdir path 'with space' && tar -xzf "$ARCHIVE" -C 'with space' \
-                && ln -s "$PWD"/with*/*/bin/hereabouts $(type -P bash dirname readlink mktemp mv rm touch grep) path""", directory, Map.of("ARCHIVE", archive.toString()));
+                && ln -s "$PWD"/with*/*/bin/hereabouts $(type -P bash dirname readlink mktemp mv rm touch grep) path""";
+        ShellCommand.run(unpack, directory, Map.of("ARCHIVE", archive.toString()));
     }
 
     @Test

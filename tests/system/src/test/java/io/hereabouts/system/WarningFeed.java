@@ -76,7 +76,8 @@ final class WarningFeed implements AutoCloseable {
             features.add("""
                     {"id": %d, "properties": {"guid": "fire-%<d", "title": "Fire %<d"},
                      "geometry": {"type": "GeometryCollection", "geometries": [
-                       {"type": "Point", "coordinates": %s}, {"type": "Polygon", "coordinates": %s}]}}""".formatted(i, JSON.readTree(polygons.get(i)).at("/0/0"), polygons.get(i)));
+                       {"type": "Point", "coordinates": %s}, {"type": "Polygon", "coordinates": %s}]}}
+                    """.formatted(i, JSON.readTree(polygons.get(i)).at("/0/0"), polygons.get(i)));
         }
         return new WarningFeed(JSON.readTree(features.toString()));
     }

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs each blocking task on a new daemon thread. The JDK's common pool is unsuitable: it has only one thread on two
- * cores, so on JDK 25 a second task would wait for the first. Thread-safe.
+ * cores, so a second task would wait for the first. Thread-safe.
  */
 public final class Background {
 

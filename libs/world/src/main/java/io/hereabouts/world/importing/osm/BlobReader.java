@@ -136,8 +136,7 @@ final class BlobReader implements Closeable {
         if (rawSize < 0 || rawSize > maxBytes) {
             throw malformed("a blob of " + rawSize + " bytes, the limit is " + maxBytes);
         }
-        Inflater inflater = new Inflater();
-        try {
+        try (Inflater inflater = new Inflater()) {
             inflater.setInput(packed.asReadOnlyByteBuffer());
             byte[] raw = new byte[rawSize];
             int length = 0;
@@ -151,8 +150,6 @@ final class BlobReader implements Closeable {
             return ByteString.copyFrom(raw);
         } catch (DataFormatException e) {
             throw malformed("cannot be unpacked: " + e.getMessage());
-        } finally {
-            inflater.end();
         }
     }
 
