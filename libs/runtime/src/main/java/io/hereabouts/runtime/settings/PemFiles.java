@@ -2,9 +2,7 @@ package io.hereabouts.runtime.settings;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -92,12 +90,7 @@ public final class PemFiles {
         try {
             return loader.load();
         } catch (IOException e) {
-            String why = switch (e) {
-                case NoSuchFileException _ -> "no such file";
-                case AccessDeniedException _ -> "permission denied";
-                default -> e.getMessage();
-            };
-            throw new IllegalArgumentException(what + ": cannot be read: " + why, e);
+            throw new IllegalArgumentException(what + ": cannot be read: " + Settings.whyUnreadable(e), e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IllegalArgumentException(what + ": " + e.getMessage(), e);
         }

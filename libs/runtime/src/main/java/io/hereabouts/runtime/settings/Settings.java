@@ -11,12 +11,15 @@ import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -72,6 +75,7 @@ public final class Settings {
             throws InvalidSettingsException {
         SmallRyeConfigBuilder builder = new SmallRyeConfigBuilder()
                 .withConverter(Duration.class, 500, new DurationConverter())
+                .withConverter(Boolean.class, 500, Settings::parseBoolean)
                 .withSources(new PropertiesConfigSource(prefixed(defaults), "defaults", COMMAND_DEFAULTS))
                 .withSources(new EnvConfigSource(environment, ENVIRONMENT))
                 .withSources(new PropertiesConfigSource(prefixed(commandLine), "command line", COMMAND_LINE));
@@ -95,11 +99,22 @@ public final class Settings {
         }
     }
 
+    /** Replaces the library's converter, which reads every misspelled value as false. */
+    private static boolean parseBoolean(String text) {
+        return switch (text.strip().toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "y", "on", "1" -> true;
+            case "false", "no", "n", "off", "0" -> false;
+            default -> throw new IllegalArgumentException("expected true or false");
+        };
+    }
+
     /** Rewrites an error message of the configuration library so that it names the key, the value and the problem. */
     private static String plain(String message) {
         Matcher notConverted = NOT_CONVERTED.matcher(message);
         if (notConverted.find()) {
-            return notConverted.group(1) + " is '" + notConverted.group(2) + "': " + notConverted.group(3);
+            String problem =
+                    notConverted.group(3).replaceFirst("^Cannot convert .* allowed values:", "expected one of");
+            return notConverted.group(1) + " is '" + notConverted.group(2) + "': " + problem;
         }
         Matcher empty = EMPTY.matcher(message);
         if (empty.find()) {
@@ -260,10 +275,19 @@ public final class Settings {
         try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException e) {
-            throw new InvalidSettingsException(List.of(file + ": cannot be read: " + e.getMessage()));
+            throw new InvalidSettingsException(List.of(file + ": cannot be read: " + whyUnreadable(e)));
         }
         Map<String, String> settings = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
         return settings;
+    }
+
+    /** Returns the cause of a failure to read a file. The JDK's message for the two usual causes is only the path. */
+    static String whyUnreadable(Exception failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file";
+            case AccessDeniedException _ -> "permission denied";
+            default -> String.valueOf(failure.getMessage());
+        };
     }
 }

@@ -58,6 +58,16 @@ class SettingsTest {
     }
 
     @Test
+    void shouldNameTheExpectedValuesOfAMisspelledBooleanOrChoice() {
+        Map<String, String> misspelled = Map.of("edge.strict-entities", "ture", "edge.queue-strategy", "oldest");
+
+        assertThatThrownBy(() -> Settings.load(Optional.empty(), misspelled, Map.of()))
+                .isInstanceOf(InvalidSettingsException.class)
+                .hasMessageContaining("edge.strict-entities is 'ture': expected true or false")
+                .hasMessageContaining("edge.queue-strategy is 'oldest': expected one of discard-");
+    }
+
+    @Test
     void shouldReportAllThatIsWrongTogether() {
         assertThatThrownBy(() -> Settings.load(
                         Optional.empty(),
@@ -82,7 +92,7 @@ class SettingsTest {
     void shouldNameAFileThatCannotBeRead() {
         assertThatThrownBy(() -> Settings.load(Optional.of(directory.resolve("none")), Map.of(), Map.of()))
                 .isInstanceOf(InvalidSettingsException.class)
-                .hasMessageContaining("none: cannot be read");
+                .hasMessageContaining("none: cannot be read: no such file");
     }
 
     @Test
