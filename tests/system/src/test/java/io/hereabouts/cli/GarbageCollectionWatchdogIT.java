@@ -7,6 +7,7 @@ import io.hereabouts.cli.GarbageCollectionWatchdog.Sample;
 import io.hereabouts.testkit.process.ChildProcess;
 import io.hereabouts.testkit.process.Jvm;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -14,17 +15,16 @@ import java.util.Queue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GarbageCollectionWatchdogIT {
 
     @ParameterizedTest
-    @CsvSource({"Serial, 90", "Parallel, 85", "G1, 85", "Z, 80"})
-    void shouldExitWhenTheHeapIsNearlyFull(String collector, int livePercent) throws InterruptedException {
+    @ValueSource(strings = {"Serial", "Parallel", "G1", "Z"})
+    void shouldExitWhenTheHeapIsNearlyFull(String collector) throws InterruptedException {
         try (ChildProcess process = Jvm.of(collector, Thrashing.class)
                 .options(List.of("-Xms128m", "-Xmx128m", "-XX:-UseCompressedOops"))
                 .options(List.of("-XX:+Use" + collector + "GC", "-XX:-UseGCOverheadLimit"))
-                .arguments(livePercent)
                 .start()) {
             assertThat(process.awaitExit(Duration.ofMinutes(1))).isEqualTo(OutOfMemoryExit.CODE);
             assertThat(process.output()).contains("done little but collect garbage", "-Xmx");
@@ -35,13 +35,17 @@ class GarbageCollectionWatchdogIT {
     public static final class Thrashing {
         private record Node(@Nullable Node next) {}
 
+        private static final int LIVE_PERCENT = 86;
         private static final int NODES_PER_CHAIN = 1_000;
         private static final int BYTES_PER_NODE = 24;
 
         public static void main(String[] args) {
             GarbageCollectionWatchdog.start(Duration.ofSeconds(1));
             awaitFirstSample();
-            long liveBytes = Runtime.getRuntime().maxMemory() * Integer.parseInt(args[0]) / 100;
+            // The JVM's own objects take several megabytes, depending on the number of jars that it has opened.
+            System.gc();
+            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+            long liveBytes = heap.getMax() * LIVE_PERCENT / 100 - heap.getUsed();
             Queue<Node> chains = new ArrayDeque<>();
             while (true) {
                 Node chain = new Node(null);
