@@ -64,6 +64,10 @@ public final class FeedServer implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     private final HttpServer server;
     private volatile HttpHandler current = Fault.SERVER_ERROR.handler;
+
+    /** The handler of the poll that is under way, so that all its pages belong to one answer. */
+    private volatile HttpHandler ofPoll = current;
+
     private int version;
 
     public FeedServer() throws IOException {
@@ -76,11 +80,13 @@ public final class FeedServer implements AutoCloseable {
         });
         server.createContext("/feed", exchange -> {
             try (exchange) {
-                HttpHandler handler = current;
-                requests.addAndGet(exchange.getRequestURI().getQuery().startsWith("page=") ? 0 : 1);
+                if (isFirstPage(exchange)) {
+                    ofPoll = current;
+                    requests.incrementAndGet();
+                }
                 if (exchange.getRequestURI().getQuery().endsWith("key=" + KEY)
                         && KEY.equals(exchange.getRequestHeaders().getFirst("X-Key"))) {
-                    handler.handle(exchange);
+                    ofPoll.handle(exchange);
                 } else {
                     send(exchange, 401, "no key");
                 }
@@ -140,12 +146,9 @@ public final class FeedServer implements AutoCloseable {
     /** Gives the pages of each answer to one poll, and blocks until the last answer, which stays, is reached. */
     void serveInTurn(List<List<byte[]>> answers) {
         AtomicInteger polls = new AtomicInteger();
-        HttpHandler earlier = current;
         current = exchange -> {
-            boolean isFirstPage = !exchange.getRequestURI().getQuery().startsWith("page=");
-            int poll = Math.min(polls.addAndGet(isFirstPage ? 1 : 0), answers.size());
-            // The poll that is under way gets the remaining pages of the earlier answer.
-            (poll == 0 ? earlier : handlerOf(answers.get(poll - 1))).handle(exchange);
+            int poll = Math.min(polls.addAndGet(isFirstPage(exchange) ? 1 : 0), answers.size());
+            handlerOf(answers.get(poll - 1)).handle(exchange);
         };
         await().atMost(Duration.ofMinutes(2)).until(() -> polls.get() >= answers.size());
     }
@@ -160,6 +163,10 @@ public final class FeedServer implements AutoCloseable {
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofMinutes(2))
                 .until(() -> requests.get() > before + 2);
+    }
+
+    private static boolean isFirstPage(HttpExchange exchange) {
+        return !exchange.getRequestURI().getQuery().startsWith("page=");
     }
 
     private static void send(HttpExchange exchange, int status, String text) throws IOException {
