@@ -335,6 +335,8 @@ class ConsolePageIT {
         browser.sees("#now-list", van, "van/1", "last_reported 11 Aug 2023, 10:00:00", "due 11 Aug 2023, 11:30:00");
         browser.type("#now-search", "onerror");
         browser.sees("#now-events", van + " · Yard " + MARKUP);
+        // The places appear above the list, and move it.
+        browser.sees("#now-places", "yard/1", "van/1");
         browser.press("#now-list", "Van");
         browser.sees("#inspector .reading", "11 Aug 2023, 10:00:00", "11 Aug 2023, 11:30:00");
         browser.press("#inspector .activity .pairs", "Yard " + MARKUP);
