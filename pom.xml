@@ -5,7 +5,7 @@
 
   <groupId>io.hereabouts</groupId>
   <artifactId>hereabouts-parent</artifactId>
-  <version>4.2.0</version>
+  <version>5.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Hereabouts</name>
   <description>Spatially aware publish/subscribe for MQTT 5 on Kafka</description>

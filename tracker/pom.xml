@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.hereabouts</groupId>
     <artifactId>hereabouts-parent</artifactId>
-    <version>4.2.0</version>
+    <version>5.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>hereabouts-tracker</artifactId>
   <name>Hereabouts: tracker</name>

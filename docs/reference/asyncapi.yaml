@@ -1,7 +1,7 @@
 asyncapi: 3.0.0
 info:
   title: Hereabouts over MQTT
-  version: 4.2.0
+  version: 5.0.0-SNAPSHOT
   description: |
     The topics, user properties and payloads that Hereabouts adds to MQTT. The operations are those of Hereabouts: you
     subscribe to what it sends, and publish what it receives.
