@@ -12,7 +12,6 @@ import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
-import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -53,9 +52,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     public static Optional<Routed> reread(
             TopicPartition log, ConsumerRecord<byte[], byte[]> record, LongPredicate wanted) {
         try {
-            if (record.value() != null
-                    && Framing.schemaId(record.value()) == SchemaIds.DELIVERY
-                    && Framing.decode(record.value()) instanceof Delivery delivery) {
+            if (record.value() != null && Framing.decode(record.value()) instanceof Delivery delivery) {
                 for (long handle : delivery.getHandles()) {
                     if (wanted.test(handle)) {
                         return Optional.of(of(log, record, delivery));

@@ -133,6 +133,12 @@ public final class SchemaIds {
      * written again, so a compacted Kafka topic can hold it through several releases.
      */
     private static final Map<Integer, Schema> RETIRED = read(Map.ofEntries(
+            Map.entry(BASE + 6, "delivery-3.0.avsc"),
+            Map.entry(BASE + 19, "edge_checkpoint-3.0.avsc"),
+            Map.entry(BASE + 11, "edge_lease-2.0.avsc"),
+            Map.entry(BASE + 17, "session_cursor-1.0.avsc"),
+            Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
+            Map.entry(BASE + 20, "relayed_publication-1.0.avsc"),
             Map.entry(QUEUE_PAGE_WITHOUT_CAUSES, "queue_page-3.0.avsc"),
             Map.entry(QUEUE_PAGE_WITHOUT_GONE, "queue_page-4.1.avsc"),
             Map.entry(BASE + 24, "track_page-4.1.avsc"),

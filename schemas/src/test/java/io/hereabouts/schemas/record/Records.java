@@ -47,12 +47,7 @@ final class Records {
 
     /** Returns the current schema ids for which records can be generated. */
     static IntStream kinds() {
-        IntStream oldest = SchemaIds.all().headMap(SchemaIds.FIELD_REPORT).values().stream()
-                .mapToInt(SchemaIds::currentId);
-        return IntStream.concat(
-                oldest,
-                IntStream.of(
-                        SchemaIds.DELIVERY, SchemaIds.EDGE_LEASE, SchemaIds.EDGE_CHECKPOINT, SchemaIds.SESSION_CURSOR));
+        return SchemaIds.all().headMap(SchemaIds.BASE + 20).values().stream().mapToInt(SchemaIds::currentId);
     }
 
     static SpecificRecord random(SplittableRandom r, int kind) {

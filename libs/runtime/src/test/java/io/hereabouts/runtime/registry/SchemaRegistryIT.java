@@ -177,14 +177,18 @@ class SchemaRegistryIT {
                 .as(
                         "only what a sink writes, or travels between a field edge and its uplink, is in no Kafka topic of ours")
                 .containsExactlyInAnyOrder(
-                        SchemaIds.RELAYED_PUBLICATION, SchemaIds.FIELD_REPORT, SchemaIds.MEMBERS, SchemaIds.ENVELOPE);
+                        SchemaIds.BASE + 20,
+                        SchemaIds.RELAYED_PUBLICATION,
+                        SchemaIds.FIELD_REPORT,
+                        SchemaIds.MEMBERS,
+                        SchemaIds.ENVELOPE);
     }
 
     @Test
     void shouldHaveAVersionForEachRecordTypeOfAKafkaTopic() throws Exception {
         SchemaRegistryClient client = client();
 
-        assertThat(client.getAllVersions(deliveries)).containsExactly(7, 8, 12, 50);
+        assertThat(client.getAllVersions(deliveries)).containsExactly(6, 7, 8, 12, 50);
         assertThat(client.getSchemaMetadata(deliveries, 8).getSchema()).contains("\"name\":\"Applied\"");
         SchemaMetadata latest = client.getLatestSchemaMetadata(deliveries);
         assertThat(latest.getId()).isEqualTo(SchemaIds.DELIVERY);
