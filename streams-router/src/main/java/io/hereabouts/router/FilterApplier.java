@@ -65,7 +65,8 @@ final class FilterApplier {
             FilterIndex index, Interest interest, byte @Nullable [] value, Headers headers)
             throws UndecodableException {
         if (interest.isDirect()) {
-            throw new UndecodableException("a direct interest belongs in interests, and not in filters");
+            // Version 1.0.0 wrote direct interests to filters too. Routers read them from interests.
+            return null;
         }
         if (value == null) {
             index.removeInterest(interest, epoch(headers), version(headers));

@@ -122,6 +122,20 @@ class RouterTopologyTest {
     }
 
     @Test
+    void shouldIgnoreDirectInterestsThatVersion1WroteToFilters() {
+        Interest plain = SteppedRouter.interestOf(NeighborhoodId.EVERYWHERE, "#", "e1");
+        router.loads(Keys.filterInterest(plain), FilterWriter.interest(1, 1));
+        router.request(NeighborhoodId.EVERYWHERE, "#", "e1");
+        router.start();
+
+        router.removeInterest(NeighborhoodId.EVERYWHERE, "#", "e1", 2);
+        router.publish("car-1", "speed", "still routed");
+
+        assertThat(router.readEdge("e1").received()).containsOnlyKeys("still routed");
+        assertThat(router.deadLetters()).isEmpty();
+    }
+
+    @Test
     void shouldReportEachInterestThatIsActive() {
         router.start();
         long slice = router.slice(CENTRE, 1, "car-1");

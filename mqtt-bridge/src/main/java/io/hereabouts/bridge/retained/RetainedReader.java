@@ -198,7 +198,8 @@ final class RetainedReader {
      */
     private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions)
             throws InterruptedException {
-        Predicate<Retained> routed = retained -> watermark.isReached(retained.position()) || feed.isTruncated(retained);
+        Predicate<Retained> routed = retained ->
+                watermark.isReached(retained.position(), retained.key().entity()) || feed.isTruncated(retained);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"
             // and seeks in them. These calls would wait until Kafka answers the pending fetch.

@@ -5,8 +5,10 @@ import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -122,15 +124,19 @@ final class RoutingWatermark {
     /**
      * Returns whether the edge has dispatched its deliveries of all publications up to this position, within the
      * position's partition of {@code publications}.
+     *
+     * @param key the publication's key, which determines the partition if the position has none
      */
-    boolean isReached(SourcePosition position) {
+    boolean isReached(SourcePosition position, String key) {
         if (position.generation() < reachedGeneration) {
             // Routers begin a generation only when they have finished the previous one.
             return true;
         }
         for (Generation generation : generations.all()) {
             if (generation.number() == position.generation()) {
-                int partition = position.partition();
+                int partition = position.partition() == SourcePosition.PARTITION_OF_KEY
+                        ? Partitions.partitionOf(key.getBytes(StandardCharsets.UTF_8), generation.partitions())
+                        : position.partition();
                 Source source = new Source(generation.number(), partition);
                 // An offset beyond the end of the partition proves nothing, because it may precede a log truncation.
                 long endOffset = publicationEnds.getOrDefault(source, Long.MAX_VALUE);

@@ -50,4 +50,14 @@ class RetainedVersionTest {
         append(PLAIN, at(1, 5), "other");
         assertThat(append(PLAIN, rewritten, "online")).isEqualTo(RetainedTable.Change.OLDER);
     }
+
+    @Test
+    void shouldOrderARecordWithoutAPartitionByItsOffset() throws Exception {
+        List<Header> ofVersion1 = List.of(SourcePosition.header("generation", 1), SourcePosition.header("offset", 99));
+        RetainedKey ofEntity = new RetainedKey("a", "car");
+        append(ofEntity, ofVersion1, "old");
+
+        assertThat(append(ofEntity, at(3, 98), "older")).isEqualTo(RetainedTable.Change.OLDER);
+        assertThat(append(ofEntity, at(3, 100), "newer")).isEqualTo(RetainedTable.Change.APPLIED);
+    }
 }

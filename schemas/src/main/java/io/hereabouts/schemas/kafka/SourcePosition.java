@@ -12,11 +12,19 @@ import org.apache.kafka.common.header.internals.RecordHeader;
  * <p>Each record in {@code retained}, including a tombstone, carries this position in the headers {@code generation},
  * {@code partition} and {@code offset}, each 8 bytes big-endian. Readers need the position because several edges write
  * under the same key, so the last record in {@code retained} is not always the latest publication.
+ *
+ * @param partition {@link #PARTITION_OF_KEY} in a record that version 1.0.0 has written
  */
 public record SourcePosition(int generation, int partition, long offset) {
 
+    /**
+     * The {@link #partition} of a record in {@code retained} that lacks the header {@code partition}. Its publication is
+     * in the partition of {@code publications} to which {@link RetainedKey#entity} hashes.
+     */
+    public static final int PARTITION_OF_KEY = -1;
+
     /** The position of a record that lacks the position headers. */
-    public static final SourcePosition UNKNOWN = new SourcePosition(0, -1, -1);
+    public static final SourcePosition UNKNOWN = new SourcePosition(0, PARTITION_OF_KEY, -1);
 
     private static final String GENERATION = "generation";
     private static final String PARTITION = "partition";
@@ -26,12 +34,12 @@ public record SourcePosition(int generation, int partition, long offset) {
         return List.of(header(GENERATION, generation), header(PARTITION, partition), header(OFFSET, offset));
     }
 
-    /** Decodes record headers. Returns {@link #UNKNOWN} if one of them is missing or malformed. */
+    /** Decodes record headers. Returns {@link #UNKNOWN} if the generation or the offset is missing or malformed. */
     public static SourcePosition of(Headers headers) {
         long generation = number(headers, GENERATION, -1);
-        long partition = number(headers, PARTITION, -1);
+        long partition = number(headers, PARTITION, PARTITION_OF_KEY);
         long offset = number(headers, OFFSET, -1);
-        return generation < 0 || partition < 0 || offset < 0
+        return generation < 0 || partition < PARTITION_OF_KEY || offset < 0
                 ? UNKNOWN
                 : new SourcePosition((int) generation, (int) partition, offset);
     }
