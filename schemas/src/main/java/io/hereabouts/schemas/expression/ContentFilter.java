@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,14 @@ public final class ContentFilter {
             .maximumWeight(CACHED_CHARACTERS)
             .weigher((String text, ContentFilter filter) -> ENTRY_CHARACTERS + text.length())
             .build();
+
+    /** Matches a comment, a string, a selected field with the end of its operand, or a name. */
+    private static final Pattern TOKEN = Pattern.compile("""
+            (?sx) //[^\\n]*
+            | (\"{3}|'{3}|["'])(?:\\\\.|(?!\\1).)*+\\1
+            | (?<=[\\w)\\]}"'])\\s*\\.\\s*\\w+
+            | \\w+
+            """);
 
     private static final Language OF_MESSAGES = languageWith(Variables.USER_PROPERTIES);
     private static final Language OF_STATES = languageWith(Variables.PROPERTIES);
@@ -95,6 +104,17 @@ public final class ContentFilter {
             CACHE.put(expression, filter);
         }
         return filter;
+    }
+
+    /**
+     * Compiles the expression of a stored subscription, like {@link #compile}. Up to version 3.0.0, the variable
+     * {@code user_properties} was named {@code properties}, so that name is replaced first.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or exceeds a limit
+     */
+    public static ContentFilter ofStored(String expression) {
+        return compile(TOKEN.matcher(expression)
+                .replaceAll(token -> token.group().equals(Variables.PROPERTIES) ? Variables.USER_PROPERTIES : "$0"));
     }
 
     public String expression() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContentFilterTest {
 
@@ -35,6 +36,21 @@ class ContentFilterTest {
         """)
     void shouldKnowWhetherItReadsTheVariableProperties(String expression, boolean reads) {
         assertThat(ContentFilter.ofState(expression).readsProperties()).isEqualTo(reads);
+    }
+
+    /** In these expressions, {@code @} stands where the old name lacks {@code user_}. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@properties.k == 'a' && has(@properties.properties)",
+                "'properties' in @properties || .@properties['k'] == \"properties\"",
+                "payload . properties == payload['a'].properties && user_properties.k == 'a'",
+                "topic == 'it\\'s properties' || r'\\d' in @properties || '$1' in @properties",
+                "topic == '''a ' properties''' // it's properties\n || 'k' in @properties"
+            })
+    void shouldRenameOnlyTheVariablePropertiesInAStoredFilter(String expression) {
+        assertThat(ContentFilter.ofStored(expression.replace("@", "")).expression())
+                .isEqualTo(expression.replace("@", "user_"));
     }
 
     @Test

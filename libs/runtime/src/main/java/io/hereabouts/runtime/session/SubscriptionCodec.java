@@ -84,7 +84,7 @@ public final class SubscriptionCodec {
                         NeighborhoodId.of(stored.getNeighborhood()),
                         stored.getDescriptor(),
                         stored.getGeofence().isEmpty() ? null : GeofenceCodec.read(stored.getGeofence()),
-                        stored.getContentFilter().isEmpty() ? null : ContentFilter.compile(stored.getContentFilter()),
+                        stored.getContentFilter().isEmpty() ? null : ContentFilter.ofStored(stored.getContentFilter()),
                         stored.getDetection().isEmpty() ? null : Detection.ofCanonical(stored.getDetection()));
         Subscription.Options options = new Subscription.Options(
                 stored.getQos(),
