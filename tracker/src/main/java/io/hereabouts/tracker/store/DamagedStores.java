@@ -90,6 +90,9 @@ public final class DamagedStores {
             if (families.isEmpty()) {
                 throw new IOException("the file CURRENT names no readable MANIFEST");
             }
+            if (families.size() > 1) {
+                throw new IOException("a newer Kafka Streams has added a column family, as in Hereabouts 3.0.0");
+            }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             try (RocksDB database = RocksDB.openReadOnly(databaseOptions, store.toString(), families, handles);
                     Stream<Path> files = Files.list(store)) {
