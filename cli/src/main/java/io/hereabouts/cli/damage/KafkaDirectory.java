@@ -26,6 +26,7 @@ import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.server.common.MetadataVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,8 +81,8 @@ public final class KafkaDirectory {
      *
      * @param topics names the Kafka topics of which only the newest records are verified, because the older ones
      *     are rarely read: {@code publications} in each generation, {@code events} and {@code dead-letters}
-     * @throws IOException if records are damaged or missing. Nothing has been changed then, and the message lists the
-     *     damage and names the remedy.
+     * @throws IOException if records are damaged or missing, or if a newer Kafka has written the directory. Nothing has
+     *     been changed then, and the message lists the damage and names the remedy.
      */
     public static void prepareForStart(Path directory, TopicCatalogue topics) throws IOException {
         KafkaDirectory inspected = new KafkaDirectory(directory);
@@ -109,7 +110,7 @@ public final class KafkaDirectory {
     /**
      * Verifies every record in the directory, and changes nothing.
      *
-     * @throws IOException if Kafka's metadata is damaged, which only a backup can remedy
+     * @throws IOException if Kafka's metadata is damaged, which only a backup can remedy, or is of a newer Kafka
      */
     public static KafkaDirectory inspectAll(Path directory) throws IOException {
         KafkaDirectory inspected = new KafkaDirectory(directory);
@@ -231,8 +232,17 @@ public final class KafkaDirectory {
         // At a start, the controller appends to this log while the file .kafka_cleanshutdown still exists. So only
         // our list of checksums, which is deleted before that, proves that no write was interrupted.
         MetadataLog log = MetadataLog.read(metadataFiles, /* mayBeTorn= */ checksums.isEmpty())
-                .filter(read -> !hasPartitions || !read.topics().isEmpty())
+                .filter(read -> !hasPartitions
+                        || read.isOfNewerKafka()
+                        || !read.topics().isEmpty())
                 .orElseThrow(() -> unusableMetadata("is damaged or missing"));
+        if (log.isOfNewerKafka()) {
+            throw new IOException(directory + " was written by a newer Kafka than the embedded Kafka "
+                    + MetadataVersion.latestProduction().shortVersion()
+                    + ", as in Hereabouts 1.0.0 to 3.0.0, and nothing has been changed. To keep all data, run Kafka 4.3"
+                    + " or newer on this directory, and set kafka.bootstrap-servers. For the commands, see"
+                    + " 'Data of a newer Kafka' in the guide to upgrading.");
+        }
         topics.addAll(log.topics());
         // One partition that is ahead can be due to a wrong digit in its checkpoint.
         if (countPartitionsAheadOfMetadata() > 1) {

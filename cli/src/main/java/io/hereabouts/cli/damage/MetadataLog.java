@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -22,6 +23,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * The Kafka topics that the controller's log and its newest snapshot describe. A broker deletes every partition that
@@ -36,6 +38,7 @@ final class MetadataLog {
     private final Map<SegmentFile, List<Gap>> redundantGaps = new LinkedHashMap<>();
     private long nextOffset;
     private boolean isComplete = true;
+    private boolean isOfNewerKafka;
 
     private MetadataLog() {}
 
@@ -67,6 +70,14 @@ final class MetadataLog {
         boolean isLongEnough = named(files, "\\d{20}\\.snapshot").stream()
                 .allMatch(file -> SegmentFile.offsetInName(file) <= log.nextOffset);
         return log.isComplete && isLongEnough ? Optional.of(log) : Optional.empty();
+    }
+
+    /**
+     * Tests whether the log has a {@code metadata.version} that the embedded Kafka does not support. The records after
+     * that version were not read, so {@link #topics} is incomplete.
+     */
+    boolean isOfNewerKafka() {
+        return isOfNewerKafka;
     }
 
     Collection<TopicImage> topics() {
@@ -117,11 +128,15 @@ final class MetadataLog {
             return;
         }
         for (Record record : batch) {
+            if (isOfNewerKafka) {
+                return;
+            }
             ByteBuffer value = record.value();
             ApiMessage message = MetadataRecordSerde.INSTANCE
                     .read(new ByteBufferAccessor(value), value.remaining())
                     .message();
             switch (message) {
+                case FeatureLevelRecord feature -> isOfNewerKafka |= isNewerMetadataVersion(feature);
                 case TopicRecord topic -> topics.replay(topic);
                 case PartitionRecord partition -> topics.replay(partition);
                 case PartitionChangeRecord change -> topics.replay(change);
@@ -129,6 +144,11 @@ final class MetadataLog {
                 default -> {}
             }
         }
+    }
+
+    private static boolean isNewerMetadataVersion(FeatureLevelRecord feature) {
+        return feature.name().equals(MetadataVersion.FEATURE_NAME)
+                && feature.featureLevel() > MetadataVersion.latestProduction().featureLevel();
     }
 
     private static SegmentFile unbounded(Path file, long baseOffset) {
