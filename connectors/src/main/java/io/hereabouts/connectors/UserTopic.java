@@ -4,6 +4,7 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A Kafka topic that belongs to the user and not to Hereabouts. A sink writes to it, or a source reads from it.
  *
  * @param create whether to create the Kafka topic if it is missing. It then gets the same number of partitions and the
- *     same replication factor as the Kafka topics of Hereabouts, or in another cluster that cluster's default factor.
+ *     same replication factor and durability as the Kafka topics of Hereabouts, or in another cluster that cluster's default factor.
  * @param cluster the cluster of the Kafka topic, or null for the cluster of Hereabouts
  */
 public record UserTopic(
@@ -56,7 +57,10 @@ public record UserTopic(
             }
             Optional<Short> replication =
                     cluster == null ? Optional.of(TopicAdmin.replicationOfNewTopics(admin, topics)) : Optional.empty();
-            create(admin, new NewTopic(name, Optional.of(topics.partitions()), replication));
+            create(
+                    admin,
+                    new NewTopic(name, Optional.of(topics.partitions()), replication),
+                    replication.map(topics::durability).orElse(Map.of()));
             LOG.warn(
                     "{} did not exist; created it with {} {}",
                     this,
@@ -71,10 +75,12 @@ public record UserTopic(
         }
     }
 
-    private void create(Admin admin, NewTopic topic)
+    private void create(Admin admin, NewTopic topic, Map<String, String> durability)
             throws ConnectorException, InterruptedException, ExecutionException {
+        Map<String, String> settings = new HashMap<>(RETENTION_BY_SIZE);
+        settings.putAll(durability);
         try {
-            admin.createTopics(List.of(topic.configs(RETENTION_BY_SIZE))).all().get();
+            admin.createTopics(List.of(topic.configs(settings))).all().get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 throw new ConnectorException(
@@ -87,8 +93,9 @@ public record UserTopic(
             admin.createTopics(List.of(topic.configs(Map.of()))).all().get();
             LOG.warn(
                     "Kafka topic {} has the broker's retention, which may delete records with old event times at"
-                            + " once, because Kafka refuses a retention by size: {}",
+                            + " once, because Kafka refuses the settings {}: {}",
                     name,
+                    settings,
                     Causes.rootOf(e).getMessage());
         }
     }

@@ -79,6 +79,7 @@ public class EdgeStack extends TestStack {
                         PARTITIONS,
                         PARTITIONS,
                         (short) 1,
+                        /* sync= */ true,
                         Duration.ofHours(1)));
     }
 

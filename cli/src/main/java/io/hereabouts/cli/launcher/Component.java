@@ -6,6 +6,7 @@ import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.field.FieldConfig;
 import io.hereabouts.field.FieldEdge;
+import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.TopicWait;
 import io.hereabouts.runtime.ops.Dependency;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -31,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs one component of Hereabouts, such as a router or an edge, as the only component of its process. The HTTP
@@ -38,6 +41,8 @@ import java.util.function.Consumer;
  * {@link #close} may be called from any thread.
  */
 public final class Component implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Component.class);
 
     /**
      * The components that are configured by settings alone. Sinks and sources need a {@link ConnectorConfig} instead.
@@ -213,9 +218,10 @@ public final class Component implements AutoCloseable {
         dependencies.addAll(services.dependencies());
     }
 
-    /** Waits until the Kafka topics exist, and returns the configurations for them. */
+    /** Waits until the Kafka topics exist, makes them durable, and returns the configurations for them. */
     private Wiring awaitKafka(Wiring wiring) throws Exception {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        DurableTopics.apply(wiring.kafka(), wiring.topics(), LOG::warn);
         return wiring.with(ExistingTopics.read(wiring.kafka(), settings));
     }
 

@@ -8,6 +8,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.resolver.Resolver;
 import io.hereabouts.router.Routers;
 import io.hereabouts.rules.store.RulesFile;
+import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.OpsEndpoint;
@@ -307,6 +308,7 @@ public final class EmbeddedStack implements AutoCloseable {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics())) {
             List<TopicSpec> fixed = admin.currentCatalogue().fixed();
             List<String> created = admin.create(fixed);
+            DurableTopics.apply(wiring.kafka(), wiring.topics(), LOG::warn);
             admin.applyRetention(
                     admin.installed().stream()
                             .filter(topic -> !created.contains(topic.name()))

@@ -40,11 +40,11 @@ public final class ExistingTopics {
                     throw e;
                 }
             }
-            return new TopicCatalogue(
-                    topics.prefix(),
-                    partitions,
-                    TopicAdmin.replicationOfNewTopics(admin, topics),
-                    retention.orElse(topics.retention()));
+            short replication = settings.topics().replication().isPresent()
+                    ? TopicAdmin.replicationOfNewTopics(admin, topics)
+                    : TopicAdmin.defaultReplication(admin, topics);
+            return new TopicCatalogue(topics.prefix(), partitions, replication, retention.orElse(topics.retention()))
+                    .withSync(topics.sync());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.cli.topics;
 
+import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,10 +23,16 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
     /**
      * A Kafka topic to create.
      *
+     * @param durability the settings without which the power cut of a broker loses acknowledged data
      * @param tuning the settings that may be left out
      */
     record Topic(
-            String name, int partitions, int replication, Map<String, String> required, Map<String, String> tuning) {}
+            String name,
+            int partitions,
+            int replication,
+            Map<String, String> required,
+            Map<String, String> durability,
+            Map<String, String> tuning) {}
 
     /**
      * The operations to allow on a resource.
@@ -88,7 +96,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                 "kafka-cluster",
                 List.of("Describe"),
                 "Edges and sources read the free disk space, to stop publishers before a disk is full."));
-        for (String internal : List.of("__consumer_offsets", "__transaction_state")) {
+        for (String internal : DurableTopics.INTERNAL) {
             acls.add(Acl.topic(
                     internal,
                     "Optional: 'topics check' verifies the replication of this topic.",
@@ -128,6 +136,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         topic.partitions(),
                         catalogue.replicationFactor(),
                         topic.required(),
+                        catalogue.durability(catalogue.replicationFactor()),
                         topic.tuning()))
                 .toList();
     }
@@ -154,14 +163,22 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                     + join(acl.operations(), " --operation ") + " --" + acl.resource() + name
                     + " --resource-pattern-type " + acl.pattern());
         }
-        lines.addAll(List.of("", "# Optional tuning of segments and compaction. Your topic policy may refuse it."));
-        for (Topic topic : topics) {
-            if (!topic.tuning().isEmpty()) {
-                lines.add("kafka-configs.sh \"$@\" --alter --topic " + topic.name() + " --add-config "
-                        + join(topic.tuning().entrySet(), ",").substring(1) + " || true");
-            }
+        lines.addAll(List.of("", "# Without these settings, the power cut of a broker can lose acknowledged data."));
+        if (topics.getFirst().replication() == 1) {
+            lines.add("# Offsets and transactions also need log.flush.interval.messages=1 on the broker.");
         }
+        topics.forEach(topic -> alter(topic, topic.durability()).ifPresent(lines::add));
+        lines.addAll(List.of("", "# Optional tuning of segments and compaction. Your topic policy may refuse it."));
+        topics.forEach(topic -> alter(topic, topic.tuning()).ifPresent(lines::add));
         return lines;
+    }
+
+    /** Returns the command that applies the settings, if there are any. A refusal does not end the script. */
+    private static Optional<String> alter(Topic topic, Map<String, String> settings) {
+        return settings.isEmpty()
+                ? Optional.empty()
+                : Optional.of("kafka-configs.sh \"$@\" --alter --topic " + topic.name() + " --add-config "
+                        + join(settings.entrySet(), ",").substring(1) + " || true");
     }
 
     /** Returns the items as one text, with {@code before} in front of each. */

@@ -7,6 +7,7 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.ExistingTopics;
 import io.hereabouts.runtime.kafka.Durability;
+import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.settings.Settings;
@@ -42,8 +43,8 @@ public final class TopicsCommand {
             name = "init",
             description = {
                 "Creates the Kafka topics that are missing.",
-                "Existing Kafka topics get topics.retention, and are checked. The exit code is 1 if a Kafka"
-                        + " topic has a configuration that endangers data."
+                "Existing Kafka topics get topics.retention and topics.sync, and are checked. The exit code is 1"
+                        + " if a Kafka topic has a configuration that endangers data."
             },
             footer = "hereabouts topics init --kafka kafka-1:9092 --partitions 24")
     static final class Init implements Callable<Integer> {
@@ -81,6 +82,7 @@ public final class TopicsCommand {
                 List<String> created = create(admin, current.fixed());
                 List<TopicSpec> existing = without(created, admin.installed());
                 admin.applyRetention(existing, settings.topics().retention().isPresent());
+                DurableTopics.apply(Settings.kafka(settings), topics, warnings::add);
                 List<String> errors = admin.check(existing);
                 // The changelog must not be created with a number of partitions that the check has found wrong.
                 if (errors.isEmpty()) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
                     + " the right to create topics. This command changes nothing."
         },
         footer = {
-            "hereabouts topics plan --edge edge-1,edge-2 --set topics.replication=3",
+            "hereabouts topics plan --edge edge-1,edge-2",
             "hereabouts topics plan --expand-to 48 --kafka kafka-1:9092"
         })
 final class TopicsPlanCommand implements Callable<Integer> {
@@ -85,23 +85,29 @@ final class TopicsPlanCommand implements Callable<Integer> {
         }
         TopicCatalogue current = current(settings, topics);
         if (current.replicationFactor() == 1) {
-            findings.warn("topics.replication is 1; for production, add --set topics.replication=3");
+            findings.warn("the Kafka topics have one replica; for production, use three brokers");
         }
         return KafkaPlan.ofInstallation(current, edges.deliveries(current), principal, sinks, sources);
     }
 
     /** Asks Kafka for the existing topics. A new installation may have no access to Kafka yet. */
     private TopicCatalogue current(StackSettings settings, TopicCatalogue topics) throws Exception {
+        TopicCatalogue assumed = settings.topics().replication().isPresent() ? topics : withThreeReplicas(topics);
         try {
-            TopicCatalogue existing = WorldAccess.topics(settings);
-            try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), existing)) {
+            assumed = WorldAccess.topics(settings);
+            try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), assumed)) {
                 return admin.currentCatalogue();
             }
         } catch (FailedException | ExecutionException e) {
             findings.warn("the plan is right only if you have never run 'topics expand', because the Kafka topic "
                     + topics.generations() + " cannot be read");
-            return topics;
+            return assumed;
         }
+    }
+
+    private static TopicCatalogue withThreeReplicas(TopicCatalogue topics) {
+        return new TopicCatalogue(
+                topics.prefix(), topics.partitions(), TopicCatalogue.DEFAULT_REPLICATION, topics.retention());
     }
 
     private KafkaPlan expansion(StackSettings settings, TopicCatalogue configured, int count) throws Exception {

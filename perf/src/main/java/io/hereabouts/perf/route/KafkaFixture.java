@@ -87,10 +87,10 @@ record KafkaFixture(KafkaConnection connection, String prefix) {
 
     /**
      * Returns the names and settings of the Kafka topics for the part of the benchmark with this id, without creating
-     * them.
+     * them. Kafka does not sync them, because the benchmark stands for a cluster, in which replicas protect the data.
      */
     TopicCatalogue topics(String id, int partitions) {
-        return new TopicCatalogue(prefix + id + ".", partitions, (short) 1, Duration.ofDays(1));
+        return new TopicCatalogue(prefix + id + ".", partitions, (short) 1, Duration.ofDays(1)).withSync(false);
     }
 
     /**

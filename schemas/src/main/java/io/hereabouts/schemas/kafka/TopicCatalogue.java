@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param fixedPartitions the partition count of {@code interests} and {@code retained}, which no setting changes. It is
  *     12, except in tests.
  * @param replicationFactor at least 1
+ * @param sync whether Kafka must sync a write to disk before it acknowledges it, if the Kafka topic has one replica
  * @param retention the retention with which Kafka topics are created or changed; deliveries get seven times as long.
  *     A running process must ask Kafka instead, because the retention of a Kafka topic can change at any time.
  */
@@ -33,7 +34,11 @@ public record TopicCatalogue(
         int entityPartitions,
         int fixedPartitions,
         short replicationFactor,
+        boolean sync,
         Duration retention) {
+
+    /** The replication factor of a new system, if the cluster has that many brokers. */
+    public static final short DEFAULT_REPLICATION = 3;
 
     /** The {@code max.message.bytes} of the Kafka topics for deliveries. */
     private static final int MAX_DELIVERY_BATCH_BYTES = 4 << 20;
@@ -100,13 +105,13 @@ public record TopicCatalogue(
     }
 
     /**
-     * Creates the catalog of a system that has never had a partition expansion.
+     * Creates the catalog of a system that has never had a partition expansion, with {@link #sync}.
      *
      * @param partitions the partition count of {@code publications}, {@code filters}, {@code entities}, {@code state}
      *     and {@code events}
      */
     public TopicCatalogue(String prefix, int partitions, short replicationFactor, Duration retention) {
-        this(prefix, Generation.first(partitions), partitions, FIXED_PARTITIONS, replicationFactor, retention);
+        this(prefix, Generation.first(partitions), partitions, FIXED_PARTITIONS, replicationFactor, true, retention);
     }
 
     /** Returns a catalog with the default prefix, one replica, and a retention of one day. */
@@ -118,7 +123,26 @@ public record TopicCatalogue(
      * Returns a copy of this catalog that refers to the {@code publications} and {@code filters} of another generation.
      */
     public TopicCatalogue at(Generation other) {
-        return new TopicCatalogue(prefix, other, entityPartitions, fixedPartitions, replicationFactor, retention);
+        return new TopicCatalogue(prefix, other, entityPartitions, fixedPartitions, replicationFactor, sync, retention);
+    }
+
+    /** Returns a copy of this catalog with another value of {@link #sync}. */
+    public TopicCatalogue withSync(boolean other) {
+        return new TopicCatalogue(
+                prefix, generation, entityPartitions, fixedPartitions, replicationFactor, other, retention);
+    }
+
+    /**
+     * Returns the settings with which an acknowledged write survives the power cut of a broker. A second broker must
+     * have the write, or else the only one must have synced it to disk.
+     *
+     * @param replicas the replication factor of the Kafka topic; at least 1
+     */
+    public Map<String, String> durability(int replicas) {
+        if (replicas > 1) {
+            return Map.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2");
+        }
+        return sync ? Map.of(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1") : Map.of();
     }
 
     /** Returns the partition count of {@code publications} and {@code filters} in this catalog's generation. */
@@ -513,6 +537,13 @@ public record TopicCatalogue(
 
         public TopicSpec with(Map<String, String> other) {
             return new TopicSpec(name, partitions, other);
+        }
+
+        /** Returns a copy that also has these settings, unless it has its own values for them. */
+        public TopicSpec plus(Map<String, String> more) {
+            Map<String, String> all = new HashMap<>(more);
+            all.putAll(settings);
+            return with(all);
         }
     }
 }

@@ -99,8 +99,8 @@ public final class Durability {
             lines.add("Kafka has one broker: acknowledged data is lost if its disk fails; use three"
                     + " brokers in production");
         } else if (TopicAdmin.replicationOfNewTopics(admin, catalogue) == 1) {
-            lines.add("topics.replication is 1: each Kafka topic created from now on is lost if one broker is lost;"
-                    + " set it to 3");
+            lines.add("new Kafka topics get one replica, and are lost if one broker is lost; set topics.replication"
+                    + " to 3");
         }
         topicsByWarning.forEach((warning, names) -> lines.add(String.join(", ", names) + ": " + warning));
         return lines;
@@ -125,8 +125,13 @@ public final class Durability {
     private void examine(TopicDescription description) throws InterruptedException, ExecutionException {
         String topic = description.name();
         Config config = config(ConfigResource.Type.TOPIC, topic);
-        if (description.partitions().stream()
-                .anyMatch(partition -> partition.replicas().size() == 1)) {
+        if (DurableTopics.replicasOf(description) == 1) {
+            if (!value(config, TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG).equals("1")) {
+                warn(
+                        topic,
+                        "flush.messages is not 1: acknowledged data is lost in a power cut; run 'hereabouts topics"
+                                + " init' with topics.sync=true, or set log.flush.interval.messages=1 on the broker");
+            }
             warnOfOneReplica(topic, "the replication factor", "reassign the partitions to 3 replicas");
         } else {
             examineReplicated(topic, config, MIN_ISR);

@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,13 +101,18 @@ public final class TopicAdmin implements AutoCloseable {
      * accepts writes. Partitions of existing Kafka topics that were never written to get a probe too, because another
      * tool may have created them. If all Kafka topics exist, the right to create topics is not needed.
      *
-     * <p>{@linkplain TopicSpec#tuning Tuning} that Kafka refuses is left out with a warning.
+     * <p>New Kafka topics get the settings for {@linkplain TopicCatalogue#durability durability}. Such a setting, or
+     * {@linkplain TopicSpec#tuning tuning}, is left out with a warning if Kafka refuses it.
      *
      * @return the names of the Kafka topics that were created
      * @throws TopicRefusedException if Kafka refuses a missing Kafka topic, in which case none is created, or a probe
      */
     public List<String> create(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
-        List<String> created = new TopicCreation(admin, replicationOfNewTopics(admin, catalogue), warnings).run(topics);
+        short replication = replicationOfNewTopics(admin, catalogue);
+        List<TopicSpec> durable = topics.stream()
+                .map(topic -> topic.plus(catalogue.durability(replication)))
+                .toList();
+        List<String> created = new TopicCreation(admin, replication, warnings).run(durable);
         List<TopicPartition> toProbe = new ArrayList<>();
         for (TopicSpec topic : topics) {
             toProbe.addAll(
@@ -262,22 +269,52 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /**
-     * Returns the replication factor for new Kafka topics. If {@code topics.replication} has its default of 1, that is
-     * the factor of the existing Kafka topic {@code generations}. An edge or a partition expansion that was started
-     * without the setting would otherwise put acknowledged messages on a single broker. Thread-safe.
+     * Returns the replication factor for new Kafka topics. If the catalog has the factor 1, that is the factor of the
+     * existing Kafka topics. An edge or a partition expansion would otherwise put acknowledged messages on a single
+     * broker. Thread-safe.
      */
     public static short replicationOfNewTopics(Admin admin, TopicCatalogue topics)
             throws InterruptedException, ExecutionException {
-        if (topics.replicationFactor() > 1) {
-            return topics.replicationFactor();
-        }
+        return topics.replicationFactor() > 1
+                ? topics.replicationFactor()
+                : existingReplication(admin, topics).orElse(topics.replicationFactor());
+    }
+
+    /**
+     * Returns the replication factor that applies without {@code topics.replication}: that of the existing Kafka
+     * topics, or else one replica on each broker, up to three. Thread-safe.
+     */
+    public static short defaultReplication(Admin admin, TopicCatalogue topics)
+            throws InterruptedException, ExecutionException {
+        Optional<Short> existing = existingReplication(admin, topics);
+        return existing.isPresent()
+                ? existing.get()
+                : (short) Math.clamp(countBrokers(admin), 1, TopicCatalogue.DEFAULT_REPLICATION);
+    }
+
+    /** Returns the factor of {@code generations}, or empty if that Kafka topic is missing or the ACLs hide it. */
+    private static Optional<Short> existingReplication(Admin admin, TopicCatalogue topics)
+            throws InterruptedException, ExecutionException {
         try {
-            return describe(admin, topics.generations())
-                    .map(topic -> (short) topic.partitions().get(0).replicas().size())
-                    .orElse(topics.replicationFactor());
+            return describe(admin, topics.generations()).map(topic -> (short) DurableTopics.replicasOf(topic));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
-                return topics.replicationFactor();
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Counts also the brokers that are down for the moment, except before Kafka 4.0, which cannot list them. */
+    private static int countBrokers(Admin admin) throws InterruptedException, ExecutionException {
+        try {
+            return admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                    .nodes()
+                    .get()
+                    .size();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                return admin.describeCluster().nodes().get().size();
             }
             throw e;
         }

@@ -211,10 +211,11 @@ public final class Settings {
         StackSettings.Topics t = settings.topics();
         try {
             return new TopicCatalogue(
-                    t.prefix(),
-                    t.partitions().orElse(12),
-                    t.replication(),
-                    t.retention().orElse(Duration.ofDays(1)));
+                            t.prefix(),
+                            t.partitions().orElse(12),
+                            t.replication().orElse((short) 1),
+                            t.retention().orElse(Duration.ofDays(1)))
+                    .withSync(t.sync());
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingsException(List.of(String.valueOf(e.getMessage())));
         }

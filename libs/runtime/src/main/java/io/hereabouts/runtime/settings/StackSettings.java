@@ -94,8 +94,18 @@ public interface StackSettings {
          */
         Optional<Integer> partitions();
 
-        @WithDefault("1")
-        short replication();
+        /**
+         * The replication factor of new Kafka topics. The default is the factor of the existing Kafka topics, or else
+         * the number of brokers, up to 3.
+         */
+        Optional<Short> replication();
+
+        /**
+         * Whether Kafka syncs each write to disk before it acknowledges it, in the Kafka topics that have one replica.
+         * If false, a power cut loses acknowledged data.
+         */
+        @WithDefault("true")
+        boolean sync();
 
         /**
          * The time for which Kafka keeps publications. Deliveries that an offline session needs are kept seven times as

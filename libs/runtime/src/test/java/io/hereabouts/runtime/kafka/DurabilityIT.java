@@ -29,7 +29,9 @@ class DurabilityIT {
                     kafka.bootstrapServers(),
                     Map.of("acks", "all", "producer.acks", "1", "enable.idempotence", "false"));
 
+            // Whether Kafka's internal topics are synced depends on the other tests that share this broker.
             assertThat(Durability.warnings(weakened, catalogue(kafka, 1)))
+                    .filteredOn(line -> !line.startsWith("__"))
                     .satisfiesExactly(
                             line -> assertThat(line)
                                     .startsWith("kafka.settings.enable.idempotence is false, which is ignored"),
@@ -53,7 +55,7 @@ class DurabilityIT {
             assertWarnings(
                     kafka,
                     1,
-                    "topics.replication is 1",
+                    "new Kafka topics get one replica",
                     "__consumer_offsets: offsets.topic.replication.factor is 1",
                     "__transaction_state: transaction.state.log.min.isr is 1");
 
@@ -83,6 +85,7 @@ class DurabilityIT {
                     kafka,
                     3,
                     "__consumer_offsets: not checked",
+                    ours + "a: flush.messages is not 1",
                     ours + "a: the replication factor is 1",
                     ours + "b, " + ours + "c: min.insync.replicas is 1",
                     ours + "d: unclean.leader.election.enable is true",
