@@ -1,6 +1,7 @@
 package io.hereabouts.cli.credentials;
 
 import io.hereabouts.cli.common.InputException;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.security.PasswordHash;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class DeviceSecrets {
             if (secrets.checkError() || System.out.checkError()) {
                 throw new InputException("Failed to print the secrets, so " + file + " is unchanged");
             }
+            Directories.sync(next);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | InputException | RuntimeException e) {
             Files.delete(next);

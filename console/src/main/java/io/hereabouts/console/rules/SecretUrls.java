@@ -8,6 +8,7 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.rules.webhook.WebhookUrl;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ final class SecretUrls {
             // A temporary file has an unused name, and no permissions for other users.
             Path file = Files.createTempFile(PrivateFiles.createDirectory(parent), "url-", "");
             Files.write(file, url.getBytes(UTF_8), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Directories.sync(parent);
             return file.getFileName().toString();
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(400, "url: " + e.getMessage());

@@ -1,6 +1,7 @@
 package io.hereabouts.field.journal;
 
 import io.hereabouts.field.overlay.Codec;
+import io.hereabouts.runtime.ops.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -123,8 +124,8 @@ final class JournalRecovery {
         String outcome = JournalSalvage.copy(journal, recovered);
         // This file marks the new journal as complete, in case the process is killed before the renames below.
         Files.createFile(recovered.resolve(SyncMark.FILE));
-        sync(recovered);
-        sync(Files.writeString(journal.resolve(REPORT), damage + "; " + outcome + "\n"));
+        Directories.sync(recovered);
+        Directories.sync(Files.writeString(journal.resolve(REPORT), damage + "; " + outcome + "\n"));
         int number = 1;
         while (Files.exists(sibling(journal, DAMAGED + number))) {
             number++;
@@ -137,13 +138,7 @@ final class JournalRecovery {
 
     private static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        sync(parent(to));
-    }
-
-    private static void sync(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
-            channel.force(true);
-        }
+        Directories.sync(parent(to));
     }
 
     private static Path parent(Path journal) {

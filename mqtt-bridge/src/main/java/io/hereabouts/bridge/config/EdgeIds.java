@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.config;
 
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.settings.StackSettings;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class EdgeIds {
                 Path fresh = Files.createTempFile(directory, "edge-id", null);
                 Files.writeString(fresh, "edge-" + UUID.randomUUID(), StandardOpenOption.SYNC);
                 Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+                Directories.sync(directory);
             } catch (IOException e) {
                 throw new IOException(
                         "cannot write " + file.toAbsolutePath() + ": " + e

@@ -51,6 +51,7 @@ public final class DamagedStores {
     public static void deleteIn(Path application) {
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(application, "[0-9]*_[0-9]*")) {
             boolean hasCrashed = !application.resolve(OPEN).toFile().createNewFile();
+            Directories.sync(application);
             for (Path task : tasks) {
                 Path store = task.resolve("rocksdb").resolve(TopicCatalogue.TRACKER_STORE);
                 // Without its store, a task must not keep the offset up to which it has applied the changelog.
