@@ -722,7 +722,7 @@
           -Dhereabouts.chaos.broker-minutes=3 -Dhereabouts.webhook.outage-seconds=300
           -Dhereabouts.history.outage-seconds=300 -Dhereabouts.agreement.seeds=100 -Dhereabouts.requests.seeds=300
           -Dhereabouts.retained.seeds=400 -Dhereabouts.resolver.seeds=400 -Dhereabouts.sessions.seeds=12
-          -Dhereabouts.up.kills=50 -Dhereabouts.up.busy-threads=4</test.jvm.args>
+          -Dhereabouts.up.kills=50 -Dhereabouts.up.busy-threads=4 -Dhereabouts.power.cuts=50</test.jvm.args>
         <test.timeout.seconds>7200</test.timeout.seconds>
         <it.timeout.seconds>43200</it.timeout.seconds>
       </properties>

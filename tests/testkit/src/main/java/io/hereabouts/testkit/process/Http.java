@@ -41,11 +41,23 @@ public final class Http {
      * @throws IOException if the connection fails, or there is no response within 10 s
      */
     public HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return CLIENT.send(request(path).build(), BodyHandlers.ofString());
+    }
+
+    /** Sends a PUT request, with the same outcomes as {@link #get}. */
+    public HttpResponse<String> put(String path, String contentType, String body)
+            throws IOException, InterruptedException {
         return CLIENT.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .timeout(TIMEOUT)
+                request(path)
+                        .header("Content-Type", contentType)
+                        .PUT(HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(TIMEOUT);
     }
 
     /** Returns the HTTP status of a GET request, or 0 if the process does not answer. */
