@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
             BerlinMqttBenchmark.class,
             FleetBenchmark.class,
             SessionsBenchmark.class,
-            RestartBenchmark.class
+            RestartBenchmark.class,
+            SyncBenchmark.class
         },
         footer = "hereabouts perf e2e publish")
 public final class E2eCommand {}

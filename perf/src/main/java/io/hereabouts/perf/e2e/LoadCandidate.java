@@ -43,6 +43,15 @@ final class LoadCandidate {
      */
     static void compare(List<LoadCandidate> candidates, LoadOptions options, Progress progress, Result.Builder result)
             throws MeasurementException, InterruptedException {
+        measure(candidates, options, progress, result);
+        candidates
+                .subList(1, candidates.size())
+                .forEach(other -> candidates.get(0).addRatios(other, result));
+    }
+
+    /** Does the same as {@link #compare}, but adds no ratios. */
+    static void measure(List<LoadCandidate> candidates, LoadOptions options, Progress progress, Result.Builder result)
+            throws MeasurementException, InterruptedException {
         if (options.warmUp > 0) {
             for (LoadCandidate each : candidates) {
                 progress.line("warm-up: " + each.name);
@@ -64,9 +73,6 @@ final class LoadCandidate {
             each.values.keySet().forEach(figure -> result.figure(each.measurement(figure)));
             each.load.invariants(each.name, result);
         }
-        candidates
-                .subList(1, candidates.size())
-                .forEach(other -> candidates.get(0).addRatios(other, result));
     }
 
     /** Adds the ratio of this candidate to the other candidate for each figure that both have. */

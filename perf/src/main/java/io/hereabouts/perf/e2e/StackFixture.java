@@ -51,7 +51,12 @@ final class StackFixture implements AutoCloseable {
     private final MeasuredBroker edge;
     private final boolean isExternal;
 
-    private StackFixture(StackOptions options, Path launcher, TempDirectory directory, Progress progress)
+    private StackFixture(
+            StackOptions options,
+            Path launcher,
+            Map<String, String> environment,
+            TempDirectory directory,
+            Progress progress)
             throws MeasurementException, InvalidSettingsException, InterruptedException {
         this.directory = directory;
         this.progress = progress;
@@ -66,6 +71,7 @@ final class StackFixture implements AutoCloseable {
         progress.line("starting " + launcher + " up");
         settings.put("data", directory.path().resolve("up").toString());
         ChildProcess up = started.add(Processes.launch(launcher, "up", settings)
+                .environment(environment)
                 .settings(Map.of("kafka.port", 0, "mqtt.port", 0, "http.port", 0, "console.port", 0))
                 .start());
         try {
@@ -111,19 +117,28 @@ final class StackFixture implements AutoCloseable {
      */
     static StackFixture open(StackOptions options, Progress progress)
             throws MeasurementException, InterruptedException {
-        return open(options, Processes.launcher(), progress);
+        return open(options, Processes.launcher(), Map.of(), progress);
     }
 
     /** Starts {@code up} through the launcher of another installation. */
     static StackFixture ofRelease(Path launcher, Progress progress) throws MeasurementException, InterruptedException {
-        return open(new StackOptions(), launcher, progress);
+        return open(new StackOptions(), launcher, Map.of(), progress);
     }
 
-    private static StackFixture open(StackOptions options, Path launcher, Progress progress)
+    /** Starts {@code up} with these settings, and with these additional environment variables. */
+    static StackFixture start(Map<String, String> settings, Map<String, String> environment, Progress progress)
+            throws MeasurementException, InterruptedException {
+        StackOptions options = new StackOptions();
+        options.settings().putAll(settings);
+        return open(options, Processes.launcher(), environment, progress);
+    }
+
+    private static StackFixture open(
+            StackOptions options, Path launcher, Map<String, String> environment, Progress progress)
             throws MeasurementException, InterruptedException {
         TempDirectory directory = TempDirectory.create();
         try {
-            StackFixture fixture = new StackFixture(options, launcher, directory, progress);
+            StackFixture fixture = new StackFixture(options, launcher, environment, directory, progress);
             if (fixture.isExternal()) {
                 ForeignTraffic.requireNone(fixture.wiring());
             }

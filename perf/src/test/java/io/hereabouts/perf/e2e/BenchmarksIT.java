@@ -131,6 +131,16 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldCompareSyncingOnTwoDisksWithNoSyncing() throws Exception {
+        Result result =
+                Benchmarks.run("e2e sync --sync-ms 1 --publishers 4 --rate 100 --seconds 1 --warm-up 0 --rounds 1");
+
+        assertThat(result.figures())
+                .extracting(Measurement::of)
+                .contains("throughput, sync ÷ no sync", "throughput, slow sync ÷ no sync", "slow sync: p50");
+    }
+
+    @Test
     void shouldDeliverFromEdgeToEdge() throws Exception {
         Result result =
                 Benchmarks.run("e2e edges --edges 1,2 --percent 50 --pairs 4 --seconds 1 --warm-up 0 --rounds 1");
