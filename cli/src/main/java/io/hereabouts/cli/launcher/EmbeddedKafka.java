@@ -1,5 +1,7 @@
 package io.hereabouts.cli.launcher;
 
+import io.hereabouts.runtime.ops.Directories;
+import java.util.stream.Stream;
 import io.hereabouts.cli.damage.KafkaDirectory;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
@@ -152,10 +154,18 @@ public final class EmbeddedKafka implements AutoCloseable {
         }
     }
 
+    /**
+     * Formats the directory unless Kafka has run in it. The formatter does not sync {@code bootstrap.checkpoint}, so a
+     * power cut can have left that file incomplete. A directory without any log is therefore formatted again.
+     */
     private static void format(Path log, Properties settings) throws IOException {
-        if (Files.exists(log.resolve("meta.properties"))) {
-            return;
+        Path identity = log.resolve("meta.properties");
+        try (Stream<Path> entries = Files.list(log)) {
+            if (Files.exists(identity) && entries.anyMatch(Files::isDirectory)) {
+                return;
+            }
         }
+        Files.deleteIfExists(identity);
         try (PrintStream quiet = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
             new Formatter()
                     .setClusterId(
@@ -168,6 +178,8 @@ public final class EmbeddedKafka implements AutoCloseable {
                     .setHasDynamicQuorum(false)
                     .setPrintStream(quiet)
                     .run();
+            Directories.sync(log.resolve("bootstrap.checkpoint"));
+            Directories.sync(log);
         } catch (Exception e) {
             throw new IOException("cannot format " + log + " for Kafka: " + e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.hereabouts.cli.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.cli.damage.KafkaDirectory;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -42,6 +43,17 @@ class EmbeddedKafkaIT {
                 TopicAdmin admin = new TopicAdmin(KafkaConnection.to(kafka.bootstrapServers()), topics)) {
             assertThat(admin.check(topics.fixed())).isEmpty();
         }
+    }
+
+    @Test
+    void shouldStartAfterAPowerCutHasInterruptedTheFormatting() throws Exception {
+        Files.writeString(directory.resolve("meta.properties"), "version=1\nnode.id=1\ncluster.id=interrupted\n");
+        Files.createFile(directory.resolve("bootstrap.checkpoint"));
+        KafkaDirectory.prepareForStart(directory, TopicCatalogue.withPartitions(1));
+
+        EmbeddedKafka.launch(directory, 0).close();
+
+        assertThat(directory.resolve("bootstrap.checkpoint")).isNotEmptyFile();
     }
 
     /** Two loads that overlap leave the members of the crashed process without a session timeout. */
