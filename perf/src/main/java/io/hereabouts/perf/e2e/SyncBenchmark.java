@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 final class SyncBenchmark extends Benchmark {
 
     @Mixin
-    private LoadOptions load = new LoadOptions(1_000, 40, 4_000, 100);
+    private LoadOptions load = new LoadOptions(1_000, 45, 4_000, 100);
 
     @Option(names = "--sync-ms", description = "milliseconds that the slow disk adds to each sync")
     @Range(max = 100)
