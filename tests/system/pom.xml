@@ -66,13 +66,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- RollingUpgradeIT uses the Avro compiler to generate the record classes of another release. -->
-      <groupId>org.apache.avro</groupId>
-      <artifactId>avro-compiler</artifactId>
-      <version>${avro.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.eclipse.paho</groupId>
       <artifactId>org.eclipse.paho.mqttv5.client</artifactId>
       <scope>test</scope>

@@ -27,6 +27,7 @@ import io.hereabouts.field.group.GroupMember;
 import io.hereabouts.field.group.GroupMetrics;
 import io.hereabouts.field.group.Roaming;
 import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.JournalSchemas;
 import io.hereabouts.field.journal.JournalSpace;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
@@ -38,6 +39,8 @@ import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.PrivateFiles;
+import io.hereabouts.runtime.release.DirectoryStamp;
+import io.hereabouts.runtime.release.Release;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Files;
@@ -67,6 +70,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
     private final EdgeLoop loop;
     private final JournalStore store;
     private final JournalThread thread;
+    private final JournalSchemas schemas;
     private final StoredMembers members;
     private final JournalSpace space;
     private final Gateways gateways;
@@ -92,12 +96,16 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var eventLoops = new EventLoops(lifecycle, edgeConfig);
 
         var devices = Devices.ofFile(lifecycle, edgeConfig, edgeMetrics);
+        DirectoryStamp.check(config.directory());
         this.store = new JournalStore(config.directory().resolve("journal"));
         PrivateFiles.restrict(config.directory());
         this.thread = lifecycle.own(new JournalThread(lifecycle.fencing(), edgeConfig, loop.clock(), store));
+        DirectoryStamp.write(config.directory());
+        store.lockOutEarlierReleases();
         lifecycle.health().watchThread("the journal thread", thread);
         this.space = new JournalSpace(store, config.directory(), config.journalBytes());
         var journal = new FieldJournal(store, space, edgeConfig, loop, edgeMetrics);
+        this.schemas = lifecycle.own(JournalSchemas.follow(journal));
         this.members = new StoredMembers(journal);
         var demands = new Demands(thread, loop.clock(), config.neighborhoods());
         this.gateways = new Gateways(edgeConfig, loop, MONOTONIC::millis, journal, store);
@@ -275,6 +283,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         Path deadLetters = uplink.deadLetterFile();
         return new FieldStatus(
                 config.edge().edge().value(),
+                Release.CURRENT.toString(),
                 new FieldStatus.UplinkStatus(
                         !config.uplink().addresses().isEmpty(),
                         uplink.isOnline(),
@@ -289,7 +298,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                         config.journalBytes(),
                         space.full().orElse(""),
                         Files.exists(deadLetters) ? deadLetters.toAbsolutePath().toString() : "",
-                        store.damage()),
+                        store.damage(),
+                        schemas.unknown()),
                 new FieldStatus.MembersStatus(members.size(), age(contact.any())),
                 new FieldStatus.OverlayStatus(
                         config.group()

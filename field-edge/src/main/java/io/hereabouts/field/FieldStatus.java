@@ -8,7 +8,12 @@ import java.util.List;
  * ever been reached. Immutable.
  */
 public record FieldStatus(
-        String edge, UplinkStatus uplink, JournalStatus journal, MembersStatus members, OverlayStatus overlay) {
+        String edge,
+        String release,
+        UplinkStatus uplink,
+        JournalStatus journal,
+        MembersStatus members,
+        OverlayStatus overlay) {
 
     /** The HTTP path of the status, on the port that also serves metrics and health checks. */
     public static final String PATH = "/field";
@@ -37,6 +42,7 @@ public record FieldStatus(
      * @param deadLetters the path of the file with the publications that the uplink has rejected; empty if there is no
      *     such file
      * @param damage the damaged journals that the edge has replaced, until the operator removes them
+     * @param unknownSchemas the schema ids of other releases that the edge has met in records, and cannot read
      */
     public record JournalStatus(
             long backlog,
@@ -45,7 +51,8 @@ public record FieldStatus(
             long maxBytes,
             String full,
             String deadLetters,
-            List<JournalDamage> damage) {}
+            List<JournalDamage> damage,
+            List<Integer> unknownSchemas) {}
 
     /**
      * The number of neighborhoods whose members the edge has stored, and how up to date those members are.

@@ -77,6 +77,7 @@ final class JournalSessions implements SessionStore {
                     number = each.number;
                     registry.apply(JournalLog.record(each.number, each.time, each.key, each.value));
                 });
+        peers.requireReadableCheckpoint();
         thread.inEachCommit(this::write);
     }
 

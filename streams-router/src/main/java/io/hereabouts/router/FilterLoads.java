@@ -6,6 +6,7 @@ import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.OwnerEpochs;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -167,6 +168,8 @@ final class FilterLoads implements AutoCloseable {
             }
             try {
                 FilterApplier.apply(index, key, value, headers);
+            } catch (UnknownSchemaException e) {
+                throw e.stop("a record of the Kafka topic filters");
             } catch (UndecodableException e) {
                 skipped.accept(e);
             }

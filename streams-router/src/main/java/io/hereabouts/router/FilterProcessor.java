@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -146,6 +147,8 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             if (active != null) {
                 sendApplied(active.interest().edge(), active.requestId(), source, record.timestamp());
             }
+        } catch (UnknownSchemaException e) {
+            throw e.stop("offset " + source.offset() + " of " + source.topic() + "-" + source.partition());
         } catch (UndecodableException e) {
             metrics.deadLetter(DeadLetters.UNDECODABLE);
             Record<byte[], byte[]> dead = DeadLetter.of(record, source, DeadLetters.UNDECODABLE, e.getMessage());

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -109,6 +110,8 @@ final class KafkaInterestFeed implements InterestFeed, AutoCloseable {
                 Framing.decode(record.value(), InterestRequest.class);
                 interests.add(interest);
             }
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             LOG.debug("Skipping offset {} of {}-{}: {}", record.offset(), topic, record.partition(), e.getMessage());
         }

@@ -91,10 +91,12 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         }
         metrics.publication();
         RecordMetadata source = context.recordMetadata().orElseThrow();
-        byte[] framed = publication.value();
+        // The deliveries get the original bytes, so that they keep the fields that only a later release knows.
+        byte[] framed;
         long topic;
         try {
-            topic = topicRange(entity, framed);
+            framed = inCurrentSchema(entity, publication.value());
+            topic = PublicationBytes.topicRange(framed);
         } catch (UndecodableException e) {
             deadLetter(publication, source, DeadLetters.UNDECODABLE, e.getMessage());
             return;
@@ -215,7 +217,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 .array();
     }
 
-    private static long topicRange(byte @Nullable [] entity, byte @Nullable [] framed) throws UndecodableException {
+    private static byte[] inCurrentSchema(byte @Nullable [] entity, byte @Nullable [] framed)
+            throws UndecodableException {
         if (entity == null || entity.length == 0 || entity.length > EntityId.MAX_BYTES) {
             throw new UndecodableException(
                     "the key is not an entity id: " + (entity == null ? "null" : entity.length + " bytes"));
@@ -223,7 +226,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         if (framed == null) {
             throw new UndecodableException("no value");
         }
-        return PublicationBytes.topicRange(framed);
+        return PublicationBytes.current(framed);
     }
 
     /**

@@ -39,7 +39,7 @@ final class Forgetting {
 
     Outcome forget(Report request) {
         String entity = request.entity();
-        store.delete(entity, store.get(entity), request.erasesHistory());
+        store.delete(entity, store.getIfReadable(entity), request.erasesHistory());
         if (request.erasesHistory()) {
             output.erasure(entity, request.publication(), request.appendedAt());
         }

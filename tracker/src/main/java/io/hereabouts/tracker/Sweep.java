@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
@@ -77,7 +78,11 @@ final class Sweep {
 
     /** Starts the timers of a member that has no state. Returns false if the quota has no room for it yet. */
     private boolean watch(String member) {
-        if (!rules.get().isMember(member) || store.get(member) != null) {
+        try {
+            if (!rules.get().isMember(member) || store.get(member) != null) {
+                return true;
+            }
+        } catch (UnknownSchemaException e) {
             return true;
         }
         if (!store.admits(member, EntityQuota.SILENCE_RULES, /* isReplayed= */ false)) {

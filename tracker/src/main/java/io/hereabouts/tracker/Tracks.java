@@ -111,7 +111,7 @@ final class Tracks {
 
     /** Calls {@link #refresh(String, TrackedEntity, Uptime)} if the entity has a state. */
     void refresh(String entity, Uptime processed) {
-        TrackedEntity stored = store.get(entity);
+        TrackedEntity stored = store.getIfReadable(entity);
         if (stored != null) {
             refresh(entity, stored, processed);
         }

@@ -1,7 +1,9 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
 import io.hereabouts.tracker.message.Outcome;
@@ -39,7 +41,13 @@ final class Updates {
     /** Applies a report. Its record becomes a dead letter if only a part of the report can be applied. */
     Outcome apply(Report report, Record<byte[], byte[]> record) {
         String entity = report.entity();
-        TrackedEntity stored = store.get(entity);
+        TrackedEntity stored;
+        try {
+            stored = store.get(entity);
+        } catch (UnknownSchemaException e) {
+            return deadLetters.write(
+                    record, DeadLetters.UNDECODABLE, "the entity's state cannot be read: " + e.getMessage());
+        }
         if (isPointless(report, stored)) {
             return Outcome.SKIPPED;
         }
@@ -84,7 +92,7 @@ final class Updates {
 
     /** Deletes the state of a place that has had nothing but the results of aggregates. */
     private void deleteIfEmpty(String place) {
-        TrackedEntity rest = store.get(place);
+        TrackedEntity rest = store.getIfReadable(place);
         if (rest != null
                 && rest.getFix() == null
                 && rest.getPayloads().isEmpty()

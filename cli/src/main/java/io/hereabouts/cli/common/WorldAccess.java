@@ -6,13 +6,18 @@ import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.SchemaIds;
+import io.hereabouts.schemas.record.SchemaSource;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.writing.WorldTarget;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
@@ -28,20 +33,21 @@ public final class WorldAccess {
     private WorldAccess() {}
 
     /**
-     * Checks that Kafka answers.
+     * Checks that Kafka answers, and that this release can read its data.
      *
      * @throws FailedException with the cause and the remedy, if no broker is usable
+     * @throws IllegalStateException if the data needs a newer release
      */
     public static void kafka(StackSettings settings) throws FailedException, InvalidSettingsException {
         KafkaConnection kafka = Settings.kafka(settings);
         TopicCatalogue topics = Settings.topics(settings);
-        if (answersQuickly(kafka)) {
-            return;
+        if (!answersQuickly(kafka)) {
+            KafkaDiagnosis diagnosis = KafkaDiagnosis.of(kafka, topics);
+            if (diagnosis.usableBrokers() == 0) {
+                throw new FailedException(String.join(". ", diagnosis.problems()));
+            }
         }
-        KafkaDiagnosis diagnosis = KafkaDiagnosis.of(kafka, topics);
-        if (diagnosis.usableBrokers() == 0) {
-            throw new FailedException(String.join(". ", diagnosis.problems()));
-        }
+        new ReleasesTopic(kafka, topics).check();
     }
 
     /** Checks that Kafka answers, like {@link #kafka}, and returns the catalog of its {@link ExistingTopics}. */
@@ -49,6 +55,14 @@ public final class WorldAccess {
             throws FailedException, InvalidSettingsException, InterruptedException, ExecutionException {
         kafka(settings);
         return ExistingTopics.read(Settings.kafka(settings), settings);
+    }
+
+    /** Returns the catalog like {@link #topics}, and announces this release, for a command that writes records. */
+    public static TopicCatalogue topicsForWriting(StackSettings settings)
+            throws FailedException, InvalidSettingsException, InterruptedException, ExecutionException {
+        TopicCatalogue topics = topics(settings);
+        new ReleasesTopic(Settings.kafka(settings), topics).announce();
+        return topics;
     }
 
     private static boolean answersQuickly(KafkaConnection kafka) {
@@ -67,7 +81,22 @@ public final class WorldAccess {
             kafka(settings);
             WorldIdentity.MEMORY.check(wiring);
         }
-        return WorldSource.open(settings, wiring, READ_TIMEOUT);
+        Set<Integer> unknown = ConcurrentHashMap.newKeySet();
+        SchemaSource noteUnknown = unknown::add;
+        SchemaIds.addSource(noteUnknown);
+        WorldSource world;
+        try {
+            world = WorldSource.open(settings, wiring, READ_TIMEOUT);
+        } finally {
+            SchemaIds.removeSource(noteUnknown);
+        }
+        if (!unknown.isEmpty()) {
+            world.close();
+            throw new FailedException(
+                    "the world model has entities that another release has written with the schema ids " + unknown
+                            + "; see 'Unknown schemas' in the guide to upgrading");
+        }
+        return world;
     }
 
     /**
@@ -77,6 +106,6 @@ public final class WorldAccess {
     public static WorldTarget target(StackSettings settings, Wiring wiring)
             throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException,
                     ExecutionException {
-        return wiring.with(topics(settings)).worldTarget();
+        return wiring.with(topicsForWriting(settings)).worldTarget();
     }
 }

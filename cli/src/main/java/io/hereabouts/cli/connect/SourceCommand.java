@@ -167,7 +167,7 @@ public final class SourceCommand extends ConnectorCommand {
             return super.run(config, settings);
         }
         try {
-            retired.removeItems(settings, WorldAccess.topics(settings));
+            retired.removeItems(settings, WorldAccess.topicsForWriting(settings));
             return 0;
         } catch (ConnectorException e) {
             throw new FailedException(String.valueOf(e.getMessage()));

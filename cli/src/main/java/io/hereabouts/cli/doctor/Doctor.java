@@ -22,11 +22,13 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.release.ReleasesLog;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.world.postgis.PostgisStatus;
 import io.hereabouts.world.postgis.PostgisWorld;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +65,7 @@ final class Doctor {
 
     private Optional<PhysicalEntity> entity = Optional.empty();
     private List<EdgeClient> leased = List.of();
+    private Optional<ReleasesLog> releases = Optional.empty();
 
     Doctor(Wiring wiring, MqttOptions mqtt) {
         this.wiring = wiring;
@@ -72,6 +75,10 @@ final class Doctor {
     List<Check> examine() throws InterruptedException {
         boolean kafka = check("kafka", this::kafka);
         check("topics", this::topics, "kafka");
+        if (check(ReleasesCheck.NAME, this::releases, "topics")) {
+            SchemasCheck.run(releases.orElseThrow(), wiring.kafka(), wiring.topics())
+                    .ifPresent(checks::add);
+        }
         warn("durability", this::durability, "topics");
         if (kafka) {
             TransactionsCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
@@ -174,6 +181,13 @@ final class Doctor {
             }
             throw e;
         }
+    }
+
+    private String releases() {
+        ReleasesLog log = wiring.releases().read();
+        log.stamp().ifPresent(stamp -> stamp.requireFor("Kafka"));
+        releases = Optional.of(log);
+        return ReleasesCheck.describe(log, Instant.now());
     }
 
     private void checkDisks() throws InterruptedException {

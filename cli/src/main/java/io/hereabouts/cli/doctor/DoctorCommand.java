@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = {
             "Checks a running system, and says how to fix it.",
-            "Checks Kafka, the Kafka topics and their durability, the edges, the world model, the"
+            "Checks Kafka, the Kafka topics and their durability, the running releases, the edges, the world model, the"
                     + " resolver, the router, the tracker and the rules, and sends a test message through the system. If a"
                     + " field edge answers at http.port, the command checks its uplink, backlog, neighborhood"
                     + " members and peers instead.",

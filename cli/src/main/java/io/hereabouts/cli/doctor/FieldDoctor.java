@@ -54,7 +54,7 @@ final class FieldDoctor {
         FieldStatus.OverlayStatus overlay = status.overlay();
         boolean inContact = uplink.connected() || !overlay.gateways().isEmpty();
         List<Check> checks = new ArrayList<>();
-        checks.add(check("field edge", true, status.edge()));
+        checks.add(check("field edge", true, status.edge() + ", release " + status.release()));
         checks.add(
                 uplink.configured()
                         ? check(
@@ -74,6 +74,10 @@ final class FieldDoctor {
         for (JournalDamage damage : journal.damage()) {
             String advice = "; check the disk, then remove the damaged copy " + damage.copy();
             checks.add(new Check("journal", Check.State.FAILED, damage.report() + advice, 0));
+        }
+        if (journal.unknownSchemas() != null && !journal.unknownSchemas().isEmpty()) {
+            String problem = "the edge cannot read records with the schema ids " + journal.unknownSchemas();
+            checks.add(new Check(SchemasCheck.NAME, Check.State.FAILED, problem + SchemasCheck.ADVICE, 0));
         }
         if (!journal.deadLetters().isEmpty()) {
             checks.add(check(

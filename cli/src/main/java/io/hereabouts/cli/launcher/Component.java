@@ -13,6 +13,7 @@ import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.OutageLog;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.runtime.release.ProcessRegistration;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -218,9 +219,10 @@ public final class Component implements AutoCloseable {
         dependencies.addAll(services.dependencies());
     }
 
-    /** Waits until the Kafka topics exist, makes them durable, and returns the configurations for them. */
+    /** Waits until the Kafka topics exist, registers this process, makes the topics durable, and returns them. */
     private Wiring awaitKafka(Wiring wiring) throws Exception {
         TopicWait.await(wiring.kafka(), wiring.topics(), startTimeout(), this::waitsFor);
+        started.add(ProcessRegistration.start(wiring.releases(), name));
         DurableTopics.apply(wiring.kafka(), wiring.topics(), LOG::warn);
         return wiring.with(ExistingTopics.read(wiring.kafka(), settings));
     }

@@ -1,6 +1,7 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.runtime.ops.PrivateFiles;
+import io.hereabouts.runtime.release.DirectoryStamp;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -24,8 +25,10 @@ public final class DataDirectoryLock implements AutoCloseable {
      *
      * @throws IOException if another process has locked the directory, it cannot be created or written, or its disk is
      *     full; the message names the setting to change
+     * @throws IllegalStateException if the directory needs a newer release
      */
     public static DataDirectoryLock acquire(Path directory) throws IOException {
+        DirectoryStamp.check(directory);
         Optional<String> full = DiskSpace.ofData(directory);
         if (full.isPresent()) {
             throw new IOException(full.get());

@@ -16,6 +16,9 @@ import io.hereabouts.runtime.ops.OutageLog;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.registry.SchemaRegistry;
+import io.hereabouts.runtime.release.DirectoryStamp;
+import io.hereabouts.runtime.release.ProcessRegistration;
+import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -89,6 +92,7 @@ public final class EmbeddedStack implements AutoCloseable {
             String servers = step("Kafka", () -> kafka(settings));
             this.wiring = step("Kafka topics", () -> wiring(settings, servers));
             step("Kafka topics", this::topics);
+            started.add(step("release", () -> ProcessRegistration.start(wiring.releases(), "up")));
             step("rules", this::storeRulesFile);
             if (!entities.isEmpty()) {
                 step("import", () -> write(entities));
@@ -273,6 +277,7 @@ public final class EmbeddedStack implements AutoCloseable {
         Path directory = EmbeddedKafka.directoryIn(settings.data());
         checkForDeletedStores(settings.data());
         KafkaDirectory.prepareForStart(directory, Settings.topics(settings));
+        DirectoryStamp.write(settings.data());
         started.add(() -> KafkaDirectory.recordChecksums(directory));
         EmbeddedKafka kafka =
                 started.add(EmbeddedKafka.launch(directory, settings.kafka().port()));
@@ -300,6 +305,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private static Wiring wiring(StackSettings settings, String servers) throws Exception {
         KafkaConnection kafka = Settings.kafka(settings, servers);
         TopicCatalogue topics = ExistingTopics.read(kafka, settings);
+        new ReleasesTopic(kafka, topics).check();
         ExistingTopics.requirePartitions(settings, topics);
         return Wiring.of(settings, kafka, topics);
     }

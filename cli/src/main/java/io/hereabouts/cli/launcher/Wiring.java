@@ -12,6 +12,7 @@ import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Problems;
@@ -95,6 +96,10 @@ public record Wiring(
         problems.collect(() -> Settings.opsAddress(settings));
         problems.throwIfAny();
         return new Wiring(kafka, topics, resolver, resolution, postgis, router, tracker, recorder, settings);
+    }
+
+    public ReleasesTopic releases() {
+        return new ReleasesTopic(kafka, topics);
     }
 
     public EdgeConfig edge(EdgeId id) throws InvalidSettingsException {

@@ -27,6 +27,12 @@ public record WorldIdentity(String value) {
 
     private static final byte[] KEY = "world".getBytes(UTF_8);
 
+    /**
+     * Follows the identity in Kafka. Releases before 5.0.0 read no stamp, but they take this for another world model,
+     * refuse to start, and print the text.
+     */
+    private static final String STAMP = " (stored in a format that needs Hereabouts 5.0.0 or newer)";
+
     public static WorldIdentity of(WorldModel world) throws WorldUnavailableException {
         return world instanceof PostgisWorld postgis
                 ? new WorldIdentity("PostGIS (" + postgis.identity() + ")")
@@ -36,14 +42,16 @@ public record WorldIdentity(String value) {
     /**
      * Compares this identity with that of the system, and changes nothing.
      *
-     * @return false if the system has no world model yet, or if {@code world.switch} permits the difference
+     * @return false if this identity is not stored with its stamp yet, or if {@code world.switch} permits the difference
      * @throws IllegalStateException if the system uses another world model
      */
     public boolean check(Wiring wiring) {
-        Optional<String> stored = read(wiring);
-        boolean isStored = stored.equals(Optional.of(value));
-        if (stored.isEmpty() || isStored || wiring.settings().world().switching()) {
-            return isStored;
+        Optional<String> text = read(wiring);
+        Optional<String> stored = text.map(stamped -> stamped.replace(STAMP, ""));
+        if (stored.isEmpty()
+                || stored.get().equals(value)
+                || wiring.settings().world().switching()) {
+            return text.equals(Optional.of(value + STAMP));
         }
         throw new IllegalStateException(
                 "this system uses the world model in " + stored.get() + ", but the settings select one in " + value
@@ -56,7 +64,7 @@ public record WorldIdentity(String value) {
             return;
         }
         try (var producer = new KafkaProducer<byte[], byte[]>(wiring.kafka().producer("hereabouts-world-identity"))) {
-            producer.send(new ProducerRecord<>(wiring.topics().rules(), KEY, value.getBytes(UTF_8)))
+            producer.send(new ProducerRecord<>(wiring.topics().rules(), KEY, (value + STAMP).getBytes(UTF_8)))
                     .get();
         } catch (ExecutionException e) {
             throw new KafkaException(

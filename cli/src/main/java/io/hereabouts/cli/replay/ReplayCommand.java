@@ -194,7 +194,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 throw new InputException("--tls, --cafile, --cert and --key: these options need --mqtt");
             }
             StackSettings settings = options.load();
-            TopicCatalogue topics = WorldAccess.topics(settings);
+            TopicCatalogue topics = WorldAccess.topicsForWriting(settings);
             PublicationSink sink = KafkaPublicationSink.open(
                     Settings.kafka(settings),
                     topics,

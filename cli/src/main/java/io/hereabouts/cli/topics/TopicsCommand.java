@@ -10,6 +10,7 @@ import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -87,6 +88,8 @@ public final class TopicsCommand {
                 // The changelog must not be created with a number of partitions that the check has found wrong.
                 if (errors.isEmpty()) {
                     create(admin, further);
+                    new ReleasesTopic(Settings.kafka(settings), topics).announce();
+                    admin.lockOutEarlierReleases();
                 }
                 return report(errors, warnings, findings);
             } catch (ExecutionException | TimeoutException e) {

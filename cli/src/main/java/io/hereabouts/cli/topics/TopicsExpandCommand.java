@@ -78,7 +78,8 @@ final class TopicsExpandCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "expected --partitions and --timeout of at least 1");
         }
         StackSettings settings = options.load();
-        Wiring wiring = Wiring.of(settings).with(WorldAccess.topics(settings));
+        Wiring wiring = Wiring.of(settings)
+                .with(dryRun ? WorldAccess.topics(settings) : WorldAccess.topicsForWriting(settings));
         PrintWriter out = spec.commandLine().getOut();
         try (PartitionExpansion expansion = wiring.expansion(without, Duration.ofSeconds(timeout), line -> {
             out.println(line);

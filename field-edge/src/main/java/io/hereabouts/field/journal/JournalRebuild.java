@@ -20,6 +20,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -88,8 +89,7 @@ final class JournalRebuild {
 
     /** Rebuilds the journal, and returns a description of its backlog for the operator. */
     String run() throws RocksDBException {
-        byte[] earlierRecovery = db.get(key(VALUES, JournalStore.RECOVERED));
-        end = earlierRecovery == null ? 0 : Codec.decode(earlierRecovery, Long.class);
+        end = JournalStore.decodeRecovered(db.get(key(VALUES, JournalStore.RECOVERED)));
         JournalKeys.forEach(db, RUNS, (key, value) -> {
             int run = ByteBuffer.wrap(key).getInt(1);
             runs.put(run, new Counters(run, Codec.decode(value, Run.class)));
@@ -110,7 +110,7 @@ final class JournalRebuild {
             formerBacklog += Entry.mustBeUploaded(each.run) ? Math.max(0, salvaged.highest() - salvaged.uploaded()) : 0;
         }
         db.put(options, JournalKeys.totals(), Codec.encode(new JournalStore.Totals(end + OFFSET_LEAP, bytes)));
-        db.put(options, key(VALUES, JournalStore.RECOVERED), Codec.encode(end + OFFSET_LEAP));
+        db.put(options, key(VALUES, JournalStore.RECOVERED), JournalStore.encodeRecovered(end + OFFSET_LEAP));
         // Deleting the identity makes the edge begin new runs. Peers may have entries of the old runs that this journal
         // has lost, and new entries must not reuse their counters.
         db.delete(options, key(VALUES, FieldJournal.IDENTITY));
@@ -136,7 +136,8 @@ final class JournalRebuild {
                     .getPayload()
                     .hasRemaining();
         } catch (UndecodableException e) {
-            return false;
+            // The schemas in a journal are learned only after its recovery.
+            return e instanceof UnknownSchemaException;
         }
     }
 

@@ -145,7 +145,7 @@ public final class JournalStore implements AutoCloseable {
                             + "; each edge needs a 'data' directory of its own, with free disk space",
                     e);
         }
-        this.recoveredBefore = value(RECOVERED, Long.class).orElse(0L);
+        this.recoveredBefore = decodeRecovered(get(key(VALUES, RECOVERED)));
         this.totals = Optional.ofNullable(get(JournalKeys.totals()))
                 .map(bytes -> Codec.decode(bytes, Totals.class))
                 .orElse(new Totals(0, 0));
@@ -157,6 +157,25 @@ public final class JournalStore implements AutoCloseable {
 
     static {
         RocksDB.loadLibrary();
+    }
+
+    /**
+     * Makes the releases before 5.0.0, which read no stamp, refuse this journal. They expect a number under
+     * {@link #RECOVERED}, and print the text that they find instead.
+     */
+    public void lockOutEarlierReleases() {
+        put(Map.of(RECOVERED, encodeRecovered(recoveredBefore)), /* durable= */ true);
+    }
+
+    static byte[] encodeRecovered(long offset) {
+        return Codec.encode(offset + " (this journal needs Hereabouts 5.0.0 or newer)");
+    }
+
+    /** Decodes the text of {@link #encodeRecovered}, or the number that an earlier release has stored. */
+    static long decodeRecovered(byte @Nullable [] value) {
+        return value == null
+                ? 0
+                : Long.parseLong(Codec.decode(value, String.class).split(" ", 2)[0]);
     }
 
     /** Returns the offset that the next appended entry will get. */

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.subscription.SubscribeResult;
 import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.JournalSchemas;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.JournalThread;
 import io.hereabouts.field.overlay.Codec;
@@ -13,14 +14,17 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.FieldReport;
 import io.hereabouts.schemas.avro.Members;
 import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.SchemaText;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +67,10 @@ final class Downloader {
     private final Map<Demand, @Nullable SubscribeResult> asked = new HashMap<>();
 
     private final Deque<Download> unstored = new ArrayDeque<>();
+
+    /** The schema ids that the uplink has been asked for since the last report. */
+    private final Set<Integer> requestedSchemas = new HashSet<>();
+
     private long changes = -1;
     private long reportAt = Long.MIN_VALUE;
     private long retryAt = Long.MIN_VALUE;
@@ -114,6 +122,7 @@ final class Downloader {
         demands.answer(asked::get);
         if (now >= reportAt) {
             reportAt = now + REPORT_MILLIS;
+            requestedSchemas.clear();
             report();
         }
     }
@@ -208,9 +217,9 @@ final class Downloader {
     }
 
     /**
-     * Accepts a message from the uplink. A message of QoS 1 is queued until it can be stored. While the disk is full it
-     * stays unacknowledged, so that the uplink keeps further messages in the session. A message of QoS 0 is stored at
-     * once or dropped.
+     * Accepts a message from the uplink. A message of QoS 1 is queued until it can be stored. While the disk is full or
+     * its schema is unknown, it stays unacknowledged, so that the uplink keeps further messages in the session. A
+     * message of QoS 0 is stored at once or dropped.
      */
     void received(Download download) {
         if (!download.isAtMostOnce()) {
@@ -234,6 +243,7 @@ final class Downloader {
             SpecificRecord record = Framing.decode(download.record());
             switch (record) {
                 case Members received -> members.put(received, neighborhoods());
+                case SchemaText schema -> JournalSchemas.store(journal, schema.getId(), schema.getJson());
                 case RelayedPublication relayed -> {
                     if (!journal.receive(relayed)) {
                         return false;
@@ -244,6 +254,11 @@ final class Downloader {
                     throw new UndecodableException(
                             "unexpected " + record.getSchema().getName());
             }
+        } catch (UnknownSchemaException e) {
+            if (requestedSchemas.add(e.id())) {
+                connection.send(Framing.encode(new SchemaText(e.id(), "")), refusal -> {});
+            }
+            return false;
         } catch (UndecodableException e) {
             edgeMetrics.ignored("undecodable");
             LOG.warn("Skipping a message from the uplink: {}", e.getMessage());

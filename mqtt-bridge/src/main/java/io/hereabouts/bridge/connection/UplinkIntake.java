@@ -18,11 +18,14 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.SchemaText;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.schemas.subscription.Constraint;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,7 +38,7 @@ import org.apache.avro.specific.SpecificRecord;
 
 /**
  * Processes the messages that a field edge publishes to {@link UplinkProtocol#TOPIC}: uploads of its clients'
- * publications, and reports of its state.
+ * publications, reports of its state, and requests for schemas.
  *
  * <p>An upload is authorized as if the field edge had published the message itself. If a write to Kafka fails, the
  * connection is closed, and the field edge sends its unacknowledged uploads again in order. Confined to the
@@ -45,7 +48,7 @@ final class UplinkIntake implements PublishIntake {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private static final long MAX_UNWRITTEN_BYTES = 4L << 20;
-    private static final long MEMBERS_OVERHEAD_BYTES = 1_000;
+    private static final long ANSWER_OVERHEAD_BYTES = 1_000;
 
     private final Client client;
     private final ClientTransport transport;
@@ -150,11 +153,21 @@ final class UplinkIntake implements PublishIntake {
             return CompletableFuture.failedFuture(new TimeoutException("Kafka does not answer"));
         }
         try {
-            if (Framing.decode(message.payload(), SpecificRecord.class) instanceof RelayedPublication relayed) {
-                return upload(relayed);
+            switch (Framing.decode(message.payload(), SpecificRecord.class)) {
+                case RelayedPublication relayed -> {
+                    return upload(relayed);
+                }
+                case SchemaText request -> {
+                    String json = SchemaIds.textOf(SchemaIds.schemaOf(request.getId()));
+                    send(new SchemaText(request.getId(), json), json.length());
+                }
+                default ->
+                    fieldEdges.report(client.id(), Framing.decode(message.payload(), FieldReport.class), this::send);
             }
-            fieldEdges.report(client.id(), Framing.decode(message.payload(), FieldReport.class), this::send);
             return DONE;
+        } catch (UnknownSchemaException e) {
+            // The refusal is temporary, so that the field edge keeps its backlog until this cluster is upgraded too.
+            return CompletableFuture.failedFuture(new TimeoutException("cannot read an upload: " + e.getMessage()));
         } catch (UndecodableException e) {
             return refuse(message, new RefusedException(Reason.MALFORMED, String.valueOf(e.getMessage())));
         } catch (RefusedException e) {
@@ -169,11 +182,14 @@ final class UplinkIntake implements PublishIntake {
      * field edge then asks again.
      */
     private void send(Members members) {
-        long bytes = MEMBERS_OVERHEAD_BYTES
-                + (members.getIds() == null ? 0 : members.getIds().remaining());
+        send(members, members.getIds() == null ? 0 : members.getIds().remaining());
+    }
+
+    private void send(SpecificRecord answer, int contentBytes) {
+        long bytes = ANSWER_OVERHEAD_BYTES + contentBytes;
         if (unwrittenBytes.get() < MAX_UNWRITTEN_BYTES) {
             unwrittenBytes.addAndGet(bytes);
-            transport.send(List.of(packet(members, client.id(), 0, 0, false)), () -> unwrittenBytes.addAndGet(-bytes));
+            transport.send(List.of(packet(answer, client.id(), 0, 0, false)), () -> unwrittenBytes.addAndGet(-bytes));
         }
     }
 

@@ -25,6 +25,7 @@ import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,6 +240,8 @@ public final class DeliveryConsumer {
             } else {
                 Receipt.of(record.headers()).ifPresent(receipt -> batch.add(now -> receipts.accept(receipt)));
             }
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             metrics.ignored("undecodable");
             LOG.warn("Skipping the delivery at offset {}: {}", record.offset(), e.getMessage());

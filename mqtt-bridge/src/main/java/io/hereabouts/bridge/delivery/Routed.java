@@ -13,6 +13,7 @@ import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -48,6 +49,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
      * @param wanted selects the handles (numbers of neighborhoods and groups) that the caller is interested in
      * @return empty if the record is not a delivery, has no wanted handle, or is invalid. An invalid record is not
      *     reported, because the edge's consumer reports it.
+     * @throws IllegalStateException if only another release can read the record
      */
     public static Optional<Routed> reread(
             TopicPartition log, ConsumerRecord<byte[], byte[]> record, LongPredicate wanted) {
@@ -60,6 +62,8 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
                 }
             }
             return Optional.empty();
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             return Optional.empty();
         }

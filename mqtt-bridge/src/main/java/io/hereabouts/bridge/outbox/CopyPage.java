@@ -48,8 +48,6 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
 
     private record Kind(TopicPartition log, Recipient recipient) {}
 
-    private static final Map<Integer, Schema> SCHEMAS = SchemaIds.all();
-
     /** The page without copies. Both ends of most stored queues are empty. */
     private static final CopyPage EMPTY =
             new CopyPage(Framing.encode(new QueuePage(List.of(), List.of(), List.of())), 0, 0, 0, Map.of());
@@ -107,21 +105,16 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
      * whole queue on the edge loop, and Avro's record reader would take about a second for each million.
      */
     static List<Copy> decode(String client, ByteBuffer framed) throws UndecodableException {
-        byte[] bytes = new byte[framed.remaining()];
-        framed.duplicate().get(bytes);
-        if (Arrays.equals(bytes, EMPTY.framed)) {
+        byte[] stored = new byte[framed.remaining()];
+        framed.duplicate().get(stored);
+        if (Arrays.equals(stored, EMPTY.framed)) {
             return List.of();
         }
-        int id = Framing.schemaId(bytes);
-        if (id != SchemaIds.QUEUE_PAGE
-                && id != SchemaIds.QUEUE_PAGE_WITHOUT_GONE
-                && id != SchemaIds.QUEUE_PAGE_WITHOUT_CAUSES) {
-            throw new UndecodableException("queue page: unexpected schema id " + id);
-        }
+        byte[] bytes = Framing.convertTo(SchemaIds.QUEUE_PAGE, stored);
         try {
             BinaryDecoder in = DecoderFactory.get()
                     .binaryDecoder(bytes, Framing.HEADER_BYTES, bytes.length - Framing.HEADER_BYTES, null);
-            List<Schema.Field> fields = Objects.requireNonNull(SCHEMAS.get(id)).getFields();
+            List<Schema.Field> fields = QueuePage.getClassSchema().getFields();
             for (Schema.Field field : fields.subList(0, fields.size() - 1)) {
                 GenericDatumReader.skip(field.schema(), in);
             }

@@ -11,6 +11,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,6 +142,8 @@ final class MessageLoader {
                     Optional.of(Message.of(RetainedKey.parse(record.key()).entity(), retained, 0));
                 case null, default -> Optional.empty();
             };
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             return Optional.empty();
         }

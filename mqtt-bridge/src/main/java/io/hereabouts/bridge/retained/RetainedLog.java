@@ -4,6 +4,7 @@ import io.hereabouts.bridge.retained.RetainedTable.Change;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -103,7 +104,16 @@ final class RetainedLog {
         if (isUnknown) {
             throw new UndecodableException("the record lacks its position in the Kafka topic of the publications");
         }
-        Retained next = Retained.of(key, version, record);
+        Retained next;
+        try {
+            next = Retained.of(key, version, record);
+        } catch (UnknownSchemaException e) {
+            // The message that the record has replaced is outdated, and its expiry would delete the record in Kafka.
+            feed.forgotten(key);
+            table.forget(key);
+            outOfOrder.remove(key);
+            throw e;
+        }
         if (isSkipped.test(next)) {
             return table.clear(key, version);
         }

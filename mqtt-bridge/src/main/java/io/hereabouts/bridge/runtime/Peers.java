@@ -36,6 +36,17 @@ public final class Peers {
         this.registry = registry;
     }
 
+    /**
+     * Checks that this edge can continue from its last checkpoint. Call it when the stored sessions have been read.
+     *
+     * @throws IllegalStateException if only another release can read that checkpoint
+     */
+    public void requireReadableCheckpoint() {
+        registry.unreadableCheckpoint(self.value()).ifPresent(unknown -> {
+            throw unknown.stop("the checkpoint of edge " + self);
+        });
+    }
+
     public EdgeId self() {
         return self;
     }

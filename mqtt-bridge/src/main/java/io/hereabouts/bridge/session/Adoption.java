@@ -61,6 +61,7 @@ final class Adoption {
         List<StoredClaim> due = new ArrayList<>();
         for (int i = 0; i < MAX_EXAMINED_PER_ROUND && due.size() < MAX_PER_ROUND && !unexamined.isEmpty(); i++) {
             registry.owner(unexamined.remove())
+                    .filter(owner -> registry.unreadable(owner.client()).isEmpty())
                     .filter(owner -> peers.isSilent(owner.edge(), adoptAfter)
                             || (peers.isDown(owner.edge(), WILL_SILENCE) && hasDueWill(owner)))
                     .filter(owner -> peers.isChosen(Rendezvous.hash(owner.client()), any -> true))

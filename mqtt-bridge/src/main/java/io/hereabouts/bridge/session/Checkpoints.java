@@ -106,6 +106,11 @@ final class Checkpoints {
         return new SessionLog.Entry(key(), Framing.encode(checkpoint.build()));
     }
 
+    /** Returns whether a session that only another release can read may depend on this edge's checkpoint. */
+    boolean mayBeNeededByUnreadable() {
+        return peers.registry().hasUnreadable();
+    }
+
     SessionLog.Entry tombstone() {
         return new SessionLog.Entry(key(), null);
     }

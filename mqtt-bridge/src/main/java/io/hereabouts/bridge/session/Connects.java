@@ -7,6 +7,7 @@ import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.model.index.Deadlines;
 import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.mqtt.ReasonCode;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -117,14 +118,21 @@ final class Connects {
     }
 
     /**
-     * Adds a connection that waits for its CONNACK. Refuses it instead if the client id belongs to another user, Kafka
-     * is down, or there is no memory for its session or will. The client must have no other connection at this edge.
+     * Adds a connection that waits for its CONNACK. Refuses it instead if the client id belongs to another user, only
+     * another release can read its session, Kafka is down, or there is no memory for its session or will. The client
+     * must have no other connection at this edge.
      */
     void add(ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         boolean addsSession = request.expirySeconds() > 0 && !hasPersistentSession(request.client());
+        Optional<UnknownSchemaException> unreadable = registry.unreadable(request.client());
         if (claims.belongsToAnother(request.client(), request.identity().user())) {
             refuseUser(connection);
+        } else if (unreadable.isPresent()) {
+            refuseUnavailable(
+                    connection,
+                    "this edge cannot read the stored session: "
+                            + unreadable.get().getMessage());
         } else if (kafkaDown.getAsBoolean()) {
             refuseUnavailable(connection, "Kafka does not answer, try again later");
         } else if (!refuseIfFull(connection, addsSession)) {

@@ -109,6 +109,10 @@ final class HandOver {
      * restart.
      */
     void recover(String client, OwnClaim.Driver driver) {
+        if (peers.registry().unreadable(client).isPresent()) {
+            held.restore(client);
+            return;
+        }
         StoredClaim stored = null;
         for (StoredClaim each : peers.registry().records(client)) {
             if (each.isOrphan()) {
@@ -229,6 +233,10 @@ final class HandOver {
     }
 
     private void acquire(OwnClaim own) {
+        if (peers.registry().unreadable(own.client).isPresent()) {
+            // Owning the client id would delete the earlier claims with the records that this edge cannot read.
+            return;
+        }
         StoredClaim before = peers.registry().lastWithCursor(own.client, own.id).orElse(null);
         SessionCursor cursor = before == null ? null : before.cursor();
         if (before != null

@@ -89,7 +89,8 @@ final class SessionReader {
         }
         // A zombie edge may have written parts of a session after the new owner deleted the zombie's claim. Nobody else
         // would delete these records, so they are deleted here.
-        if (record.value() != null || key.part().equals(SessionKey.CLAIM)) {
+        if ((record.value() != null || key.part().equals(SessionKey.CLAIM))
+                && peers.registry().unreadable(key.client()).isEmpty()) {
             peers.registry()
                     .find(key.client(), key.claim())
                     .filter(StoredClaim::isOrphan)

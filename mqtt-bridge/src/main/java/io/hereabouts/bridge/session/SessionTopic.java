@@ -72,6 +72,7 @@ public final class SessionTopic implements SessionStore {
                 LOG.info("Reading Kafka topic {}: {} records so far", record.topic(), read);
             }
         });
+        peers.requireReadableCheckpoint();
     }
 
     @Override

@@ -212,7 +212,7 @@ final class SessionWriter {
 
     /** Returns whether no session depends on this edge, so that its checkpoint may be deleted when it stops. */
     boolean isVacant() {
-        return claims.isEmpty() && held.isEmpty() && orphans.isEmpty();
+        return claims.isEmpty() && held.isEmpty() && orphans.isEmpty() && !checkpoints.mayBeNeededByUnreadable();
     }
 
     /**

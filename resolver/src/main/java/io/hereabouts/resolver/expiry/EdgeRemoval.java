@@ -20,6 +20,7 @@ import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -192,7 +193,7 @@ final class EdgeRemoval implements AutoCloseable {
                 if (!key.part().equals(part)) {
                     return;
                 }
-                if (record.value() != null && test.test(Framing.decode(record.value(), type))) {
+                if (record.value() != null && mayPass(record.value(), type, test)) {
                     found.add(key);
                 } else {
                     found.remove(key);
@@ -202,6 +203,16 @@ final class EdgeRemoval implements AutoCloseable {
             }
         });
         return found.stream().map(SessionKey::client).toList();
+    }
+
+    /** Tests a stored part. A part that only another release can read may pass. */
+    private static <T extends SpecificRecord> boolean mayPass(byte[] value, Class<T> type, Predicate<T> test)
+            throws UndecodableException {
+        try {
+            return test.test(Framing.decode(value, type));
+        } catch (UnknownSchemaException e) {
+            return true;
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -41,6 +42,8 @@ final class RestoredInterests {
                         interest,
                         Framing.decode(record.value(), InterestRequest.class).getDescriptor());
             }
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             // Normal processing has sent this record to the dead letter topic, or will do so.
             return;

@@ -7,6 +7,7 @@ import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,8 @@ public final class StateRestorer {
     private void read(ConsumerRecord<byte[], byte[]> record, FilterListener reader) {
         try {
             FilterRecords.read(record, reader);
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             metrics.dropped("undecodable_filter");
             LOG.warn(

@@ -233,6 +233,11 @@ public record TopicCatalogue(
         return prefix + "generations";
     }
 
+    /** Returns the name of the Kafka topic with the schemas and the stamp of each release, and the running processes. */
+    public String releases() {
+        return prefix + "releases";
+    }
+
     /** Returns the name of the Kafka topic in which sources store which items of their HTTP feeds are published. */
     public String feeds() {
         return prefix + "feeds";
@@ -406,6 +411,8 @@ public record TopicCatalogue(
                 // Kafka compacts only closed segments, and each starting process reads this whole topic.
                 new TopicSpec(rules(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "3600000"))),
                 generationsTopic(),
+                // Heartbeats fill this topic, and each process and command reads all of it.
+                new TopicSpec(releases(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "600000"))),
                 // Kafka flushes each write to disk, so that it survives a power cut that the other topics do not.
                 new TopicSpec(
                         logEnds(),

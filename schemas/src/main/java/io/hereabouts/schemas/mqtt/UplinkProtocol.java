@@ -3,6 +3,7 @@ package io.hereabouts.schemas.mqtt;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
+import io.hereabouts.schemas.avro.SchemaText;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 
@@ -12,7 +13,8 @@ import io.hereabouts.schemas.record.UndecodableException;
  * <p>The field edge connects as an MQTT client whose id begins with {@link #CLIENT_PREFIX}. Both sides publish framed
  * Avro records on {@link #TOPIC}. The field edge sends its publications as {@link RelayedPublication}, and its status
  * as {@link FieldReport}. The uplink sends the publications that match the field edge's subscriptions as
- * {@link RelayedPublication}, and the entities of their neighborhoods as {@link Members}.
+ * {@link RelayedPublication}, and the entities of their neighborhoods as {@link Members}. A field edge that
+ * meets a schema id of a later release asks for it with a {@link SchemaText}, and the uplink answers with another.
  */
 public final class UplinkProtocol {
     public static final String CLIENT_PREFIX = "$field/";

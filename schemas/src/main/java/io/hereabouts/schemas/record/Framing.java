@@ -47,7 +47,8 @@ public final class Framing {
     /**
      * Decodes a framed record of any known schema.
      *
-     * @throws UndecodableException if the bytes are malformed, or the schema id is unknown
+     * @throws UnknownSchemaException if only another release can read the record
+     * @throws UndecodableException if the bytes are malformed
      */
     public static SpecificRecord decode(byte[] bytes) throws UndecodableException {
         return CODEC.get().decode(bytes);
@@ -72,6 +73,41 @@ public final class Framing {
         byte[] bytes = new byte[framed.remaining()];
         framed.duplicate().get(bytes);
         return decode(bytes, type);
+    }
+
+    /**
+     * Returns a framed record in the current schema of its kind, for a reader that relies on the order of its bytes.
+     *
+     * @param currentId the id of that schema; a record that has this id is returned as it is
+     * @throws UndecodableException if a record with another id cannot be decoded, or is of another kind
+     */
+    public static byte[] convertTo(int currentId, byte[] framed) throws UndecodableException {
+        if (schemaId(framed) == currentId) {
+            return framed;
+        }
+        SpecificRecord record = decode(framed);
+        if (SchemaIds.currentId(record.getSchema()) != currentId) {
+            throw new UndecodableException(
+                    "expected " + SchemaIds.schemaOf(currentId).getName() + ", found "
+                            + record.getSchema().getName());
+        }
+        return CODEC.get().encode(record);
+    }
+
+    /**
+     * Checks that this process knows the schema of the record in the remaining bytes of a buffer. The record is not
+     * decoded, so damage passes this check.
+     */
+    public static void requireKnownSchema(ByteBuffer framed) throws UnknownSchemaException {
+        try {
+            if (framed.remaining() >= HEADER_BYTES && framed.get(framed.position()) == 0) {
+                var _ = SchemaIds.schemaOf(framed.getInt(framed.position() + 1));
+            }
+        } catch (UnknownSchemaException e) {
+            throw e;
+        } catch (UndecodableException damaged) {
+            // Whoever decodes the record reports the damage.
+        }
     }
 
     /**

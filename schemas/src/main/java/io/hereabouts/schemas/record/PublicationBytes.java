@@ -1,6 +1,5 @@
 package io.hereabouts.schemas.record;
 
-import io.hereabouts.schemas.avro.Publication;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -8,14 +7,10 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Reads the topic name and the location of a framed {@code Publication}, and tests for a geofence, without decoding the
- * rest. The router uses this class on its hot path. The three fields come first in every version of the schema,
- * including the retired and the next versions. Stateless.
+ * rest. The router uses this class on its hot path. Except for {@link #topic}, the methods need a publication that
+ * {@link #current} has returned. Stateless.
  */
 public final class PublicationBytes {
-
-    /** The schema ids of {@code Publication}: the element at id - {@link SchemaIds#BASE} is true for each of them. */
-    private static final boolean[] IDS =
-            SchemaIds.TABLE.idsOf(Publication.getClassSchema().getFullName());
 
     /** The encoding of union index 1, which means that an optional field is not null. */
     private static final byte PRESENT = 2;
@@ -29,20 +24,23 @@ public final class PublicationBytes {
     private PublicationBytes() {}
 
     /**
+     * Returns a framed publication in the current schema, which is the same array unless another release wrote it.
+     *
+     * @throws UndecodableException if the bytes are no publication of a known schema
+     */
+    public static byte[] current(byte[] framed) throws UndecodableException {
+        return Framing.convertTo(SchemaIds.PUBLICATION, framed);
+    }
+
+    /**
      * Locates the UTF-8 bytes of the topic name in a framed publication.
      *
      * @return the offset and the length, packed as {@code offset << 32 | length}
-     * @throws UndecodableException if the bytes do not begin like a framed publication
+     * @throws UndecodableException if the bytes do not begin like a framed publication of the current schema
      */
     public static long topicRange(byte[] framed) throws UndecodableException {
-        return topicRange(framed, IDS);
-    }
-
-    /** Locates the topic name like {@link #topicRange(byte[])}, but accepts the schema ids in the given table. */
-    static long topicRange(byte[] framed, boolean[] ids) throws UndecodableException {
         int id = Framing.schemaId(framed);
-        int slot = id - SchemaIds.BASE;
-        if (slot < 0 || slot >= ids.length || !ids[slot]) {
+        if (id != SchemaIds.PUBLICATION) {
             throw new UndecodableException("expected a Publication, found schema id " + id);
         }
         int at = Framing.HEADER_BYTES;
@@ -70,8 +68,9 @@ public final class PublicationBytes {
      * @throws UndecodableException if the bytes do not begin like a framed publication
      */
     public static String topic(byte[] framed) throws UndecodableException {
-        long range = topicRange(framed);
-        return new String(framed, (int) (range >>> 32), (int) range, StandardCharsets.UTF_8);
+        byte[] current = current(framed);
+        long range = topicRange(current);
+        return new String(current, (int) (range >>> 32), (int) range, StandardCharsets.UTF_8);
     }
 
     /** Returns whether a framed publication has a location, given the result of {@link #topicRange(byte[])}. */

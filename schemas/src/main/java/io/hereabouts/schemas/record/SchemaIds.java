@@ -21,6 +21,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.QueuePage;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.avro.Resolved;
+import io.hereabouts.schemas.avro.SchemaText;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
@@ -40,13 +41,14 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
+import org.apache.avro.SchemaNormalization;
 
 /**
- * The fixed ids of all Avro schemas, which replace a schema registry.
+ * The fixed ids of all Avro schemas, and the table from which this process decodes records. Thread-safe.
  *
  * <p>The schema of an id never changes. A schema that gains a field gets a new id in {@code CURRENT}, and the old id
- * moves with its schema to {@code RETIRED}, so that the records of the previous release stay readable. A rolling
- * upgrade is possible only if the previous release already had the new id in {@code NEXT}.
+ * moves with its schema to {@code RETIRED}, so that the records of earlier releases stay readable. The schemas of later
+ * releases are {@linkplain #learn learned} from a {@link SchemaSource}.
  */
 public final class SchemaIds {
 
@@ -73,8 +75,6 @@ public final class SchemaIds {
     public static final int WILL = BASE + 15;
     public static final int SESSION_CLAIM = BASE + 16;
     public static final int QUEUE_PAGE = BASE + 59;
-    public static final int QUEUE_PAGE_WITHOUT_GONE = BASE + 53;
-    public static final int QUEUE_PAGE_WITHOUT_CAUSES = BASE + 18;
     public static final int EDGE_CHECKPOINT = BASE + 51;
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
@@ -91,8 +91,7 @@ public final class SchemaIds {
     public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 56;
     public static final int CONTRIBUTION = BASE + 55;
-
-    static final int TRACKED_ENTITY_WITHOUT_OWNER = BASE + 30;
+    public static final int SCHEMA_TEXT = BASE + 61;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
             Map.entry(PUBLICATION, Publication.getClassSchema()),
@@ -126,6 +125,7 @@ public final class SchemaIds {
             Map.entry(UPTIME_CHECKPOINT, UptimeCheckpoint.getClassSchema()),
             Map.entry(CONTRIBUTION, Contribution.getClassSchema()),
             Map.entry(ENVELOPE, Envelope.getClassSchema()),
+            Map.entry(SCHEMA_TEXT, SchemaText.getClassSchema()),
             Map.entry(STORED_ADMISSION, StoredAdmission.getClassSchema()));
 
     /**
@@ -139,8 +139,8 @@ public final class SchemaIds {
             Map.entry(BASE + 17, "session_cursor-1.0.avsc"),
             Map.entry(BASE + 27, "session_cursor-2.0.avsc"),
             Map.entry(BASE + 20, "relayed_publication-1.0.avsc"),
-            Map.entry(QUEUE_PAGE_WITHOUT_CAUSES, "queue_page-3.0.avsc"),
-            Map.entry(QUEUE_PAGE_WITHOUT_GONE, "queue_page-4.1.avsc"),
+            Map.entry(BASE + 18, "queue_page-3.0.avsc"),
+            Map.entry(BASE + 53, "queue_page-4.1.avsc"),
             Map.entry(BASE + 24, "track_page-4.1.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
@@ -148,18 +148,53 @@ public final class SchemaIds {
             Map.entry(BASE + 9, "entity-4.0.avsc"),
             Map.entry(BASE + 37, "entity_state-4.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),
-            Map.entry(TRACKED_ENTITY_WITHOUT_OWNER, "tracked_entity-2.0.avsc")));
+            Map.entry(BASE + 30, "tracked_entity-2.0.avsc")));
 
-    /** The schemas, by id, that the next release will write. This release only reads them. */
-    private static final Map<Integer, Schema> NEXT = read(Map.of());
-
-    static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED, NEXT);
+    static final SchemaTable TABLE = new SchemaTable(CURRENT, RETIRED);
 
     private SchemaIds() {}
 
-    /** Returns an unmodifiable map, by id, of every schema that this release reads: current, retired and next. */
+    /** Returns an unmodifiable snapshot, by id, of every schema that this process reads: current, retired or learned. */
     public static SortedMap<Integer, Schema> all() {
         return TABLE.all();
+    }
+
+    /** Returns the {@linkplain #textOf text} of each schema that this release writes, by id. */
+    public static Map<Integer, String> written() {
+        return CURRENT.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, schema -> textOf(schema.getValue())));
+    }
+
+    /** Returns the form in which a schema is stored for other releases, which is Avro's Parsing Canonical Form. */
+    public static String textOf(Schema schema) {
+        return SchemaNormalization.toParsingForm(schema);
+    }
+
+    /**
+     * Returns the schema with this id. If the id is new to this process, the call blocks while the sources look it up.
+     *
+     * @throws UnknownSchemaException if no source has the schema, or Avro cannot resolve it
+     * @throws UndecodableException if no release of Hereabouts can have this id
+     */
+    public static Schema schemaOf(int id) throws UndecodableException {
+        return TABLE.schemaOf(id);
+    }
+
+    /**
+     * Makes the records with this schema id readable in this JVM. Does nothing if the id is known. If the text is
+     * malformed, or Avro cannot resolve the schema, the id stays unknown, and {@link #schemaOf} gives that reason.
+     */
+    public static void learn(int id, String text) {
+        TABLE.learn(id, text);
+    }
+
+    /** Has a source asked for each unknown schema id that this JVM meets, until {@link #removeSource} is called. */
+    public static void addSource(SchemaSource source) {
+        TABLE.sources.add(source);
+    }
+
+    public static void removeSource(SchemaSource source) {
+        TABLE.sources.remove(source);
     }
 
     /**

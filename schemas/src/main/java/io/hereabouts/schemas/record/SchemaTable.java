@@ -1,82 +1,85 @@
 package io.hereabouts.schemas.record;
 
-import io.hereabouts.schemas.avro.Publication;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
-import org.apache.avro.SchemaCompatibility.SchemaPairCompatibility;
+import org.apache.avro.SchemaCompatibility.Incompatibility;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A table of Avro schemas by id. Writers use only the <em>current</em> schemas. Readers also accept the
- * <em>retired</em> schemas of earlier releases and the <em>next</em> schemas of the following release, and convert such
- * records to the current schema of the same full name. The constructor checks that the schemas are compatible.
- * Immutable.
+ * <em>retired</em> schemas of earlier releases and the <em>learned</em> schemas of later releases, and convert such
+ * records to the current schema of the same full name by Avro's rules of schema resolution. Thread-safe.
  */
 final class SchemaTable {
 
     private static final int SLOTS = 1_000;
 
+    /** Are asked for an id that the table lacks. */
+    final List<SchemaSource> sources = new CopyOnWriteArrayList<>();
+
     /** The schemas, at index id - {@link SchemaIds#BASE}. A map would box the id of every record that is read. */
-    private final @Nullable Schema[] slots = new Schema[SLOTS];
+    private final AtomicReferenceArray<@Nullable Schema> slots = new AtomicReferenceArray<>(SLOTS);
 
     private final Map<String, Integer> currentIds = new HashMap<>();
 
-    SchemaTable(Map<Integer, Schema> current, Map<Integer, Schema> retired, Map<Integer, Schema> next) {
+    /** For each id whose schema was offered to {@link #learn} in vain, the reason. */
+    private final Map<Integer, String> unresolvable = new ConcurrentHashMap<>();
+
+    /** @throws IllegalArgumentException if an id is used twice, or a retired schema cannot be resolved */
+    SchemaTable(Map<Integer, Schema> current, Map<Integer, Schema> retired) {
         current.forEach((id, schema) -> {
-            add(id, schema, "current");
+            add(id, schema);
             if (currentIds.put(schema.getFullName(), id) != null) {
                 throw new IllegalArgumentException("two current schemas of " + schema.getFullName());
             }
         });
-        retired.forEach((id, schema) -> readOnly(id, schema, "retired"));
-        next.forEach((id, schema) -> {
-            readOnly(id, schema, "next");
-            // The next release must also be able to read the records that this release writes.
-            requireReadable(id, "current", schema, currentOf(schema));
-        });
+        retired.forEach((id, schema) -> add(id, resolvable(schema)));
     }
 
-    private void add(int id, Schema schema, String kind) {
-        int slot = id - SchemaIds.BASE;
-        if (slot < 1 || slot >= SLOTS) {
+    private void add(int id, Schema schema) {
+        if (!isInRange(id)) {
             throw new IllegalArgumentException("schema id " + id + ", expected BASE + 1 to BASE + " + (SLOTS - 1));
         }
-        if (slots[slot] != null) {
-            throw new IllegalArgumentException("schema id " + id + " is " + kind + " and something else");
-        }
-        slots[slot] = schema;
-    }
-
-    private void readOnly(int id, Schema schema, String kind) {
-        add(id, schema, kind);
-        Schema current = currentOf(schema);
-        requireReadable(id, kind, current, schema);
-        // The leading fields must keep their positions, because routers read them without the schema.
-        int fixed = current.equals(Publication.getClassSchema()) ? 3 : 1;
-        for (int i = 0; i < fixed; i++) {
-            if (!current.getFields()
-                    .get(i)
-                    .name()
-                    .equals(schema.getFields().get(i).name())) {
-                throw new IllegalArgumentException("schema id " + id + " (" + kind + ") begins with '"
-                        + schema.getFields().get(i).name() + "', expected '"
-                        + current.getFields().get(i).name() + "' as in the current " + current.getName());
-            }
+        if (!slots.compareAndSet(id - SchemaIds.BASE, null, schema)) {
+            throw new IllegalArgumentException("schema id " + id + " is used twice");
         }
     }
 
-    private static void requireReadable(int id, String kind, Schema reader, Schema writer) {
-        SchemaPairCompatibility found = SchemaCompatibility.checkReaderWriterCompatibility(reader, writer);
-        if (found.getType() != SchemaCompatibilityType.COMPATIBLE) {
-            throw new IllegalArgumentException("schema id " + id + ": what the " + kind + " " + writer.getName()
-                    + " writes cannot be read, expected a default for each field that only the reader has: "
-                    + found.getResult().getIncompatibilities());
+    private static boolean isInRange(int id) {
+        return id > SchemaIds.BASE && id < SchemaIds.BASE + SLOTS;
+    }
+
+    private Schema resolvable(Schema writer) {
+        List<Incompatibility> found = SchemaCompatibility.checkReaderWriterCompatibility(currentOf(writer), writer)
+                .getResult()
+                .getIncompatibilities();
+        if (!found.isEmpty()) {
+            throw new IllegalArgumentException(writer.getName() + ": "
+                    + found.getFirst().getType() + " " + found.getFirst().getMessage());
+        }
+        return writer;
+    }
+
+    /** Adds the schema of a later release, unless the id is taken, or Avro cannot resolve the schema. */
+    void learn(int id, String json) {
+        if (!isInRange(id) || slots.get(id - SchemaIds.BASE) != null) {
+            return;
+        }
+        try {
+            Schema schema = new Schema.Parser().setValidateDefaults(false).parse(json);
+            slots.compareAndSet(id - SchemaIds.BASE, null, resolvable(schema));
+        } catch (RuntimeException e) {
+            // Avro reports a malformed schema with many different runtime exceptions.
+            unresolvable.put(id, String.valueOf(e.getMessage()));
         }
     }
 
@@ -89,45 +92,39 @@ final class SchemaTable {
         return id;
     }
 
-    /** Returns the schema with this id, whether it is current, retired or next. */
+    /** Returns the schema with this id, and asks the {@link #sources} for it if necessary. */
     Schema schemaOf(int id) throws UndecodableException {
-        int slot = id - SchemaIds.BASE;
-        if (slot < 0 || slot >= SLOTS) {
+        if (!isInRange(id)) {
             throw new UndecodableException("unknown schema id " + id);
         }
-        Schema schema = slots[slot];
+        Schema schema = slots.get(id - SchemaIds.BASE);
         if (schema == null) {
-            throw new UndecodableException("unknown schema id " + id
-                    + "; a version of Hereabouts that is too old or too new wrote the record");
+            sources.forEach(source -> source.lookUp(id));
+            schema = slots.get(id - SchemaIds.BASE);
+        }
+        if (schema == null) {
+            String reason = unresolvable.get(id);
+            throw new UnknownSchemaException(
+                    id, reason == null ? "is not stored" : "this release cannot resolve (" + reason + ")");
         }
         return schema;
     }
 
     /** Returns the current schema that has the same full name as the given writer schema. */
     Schema currentOf(Schema writer) {
-        Schema current = slots[idOf(writer) - SchemaIds.BASE];
+        Schema current = slots.get(idOf(writer) - SchemaIds.BASE);
         return current == null ? writer : current;
     }
 
-    /** Returns an unmodifiable map of all schemas by id. */
+    /** Returns an unmodifiable snapshot of all schemas by id. */
     SortedMap<Integer, Schema> all() {
         SortedMap<Integer, Schema> all = new TreeMap<>();
         for (int slot = 0; slot < SLOTS; slot++) {
-            Schema schema = slots[slot];
+            Schema schema = slots.get(slot);
             if (schema != null) {
                 all.put(SchemaIds.BASE + slot, schema);
             }
         }
         return Collections.unmodifiableSortedMap(all);
-    }
-
-    /**
-     * Returns an array that is true at index id - {@link SchemaIds#BASE} for each id whose schema has this full name.
-     */
-    boolean[] idsOf(String fullName) {
-        boolean[] ids = new boolean[SLOTS];
-        all().forEach((id, schema) ->
-                ids[id - SchemaIds.BASE] = schema.getFullName().equals(fullName));
-        return ids;
     }
 }

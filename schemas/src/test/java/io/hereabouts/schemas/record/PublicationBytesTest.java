@@ -35,7 +35,7 @@ class PublicationBytesTest {
     void shouldRefuseWhatIsNoPublication() {
         assertThatThrownBy(() -> PublicationBytes.topic(Framing.encode(new Owner("x"))))
                 .isInstanceOf(UndecodableException.class)
-                .hasMessageContaining("expected a Publication");
+                .hasMessageContaining("expected Publication");
         byte[] good = Framing.encode(Records.publication(new SplittableRandom(1)));
         for (int length = 0; length < 6; length++) {
             byte[] cut = Arrays.copyOf(good, length);

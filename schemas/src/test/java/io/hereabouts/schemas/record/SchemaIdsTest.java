@@ -8,9 +8,7 @@ import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +20,6 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SchemaIdsTest {
@@ -85,6 +82,7 @@ class SchemaIdsTest {
                         Map.entry(1_000_000_058, 2_449_105_841_825_634_494L),
                         Map.entry(1_000_000_059, -1_312_462_162_227_818_164L),
                         Map.entry(1_000_000_060, 4_757_280_202_544_767_889L),
+                        Map.entry(1_000_000_061, -8_104_174_480_389_841_593L),
                         Map.entry(1_000_000_055, -7_060_878_931_649_452_562L),
                         Map.entry(1_000_000_039, 6_605_750_040_826_970_139L),
                         Map.entry(1_000_000_037, 9_181_113_340_589_157_313L)));
@@ -118,8 +116,8 @@ class SchemaIdsTest {
     @Test
     void shouldFillInTheDefaultsOfFieldsThatARetiredSchemaLacks() throws Exception {
         Schema retired = withoutFieldsWithDefaults(EdgeLease.getClassSchema());
-        Framing.Codec codec = new Framing.Codec(new SchemaTable(
-                Map.of(SchemaIds.EDGE_LEASE, EdgeLease.getClassSchema()), Map.of(OLD, retired), Map.of()));
+        Framing.Codec codec = new Framing.Codec(
+                new SchemaTable(Map.of(SchemaIds.EDGE_LEASE, EdgeLease.getClassSchema()), Map.of(OLD, retired)));
         GenericData.Record lease = new GenericData.Record(retired);
         lease.put("host", "h");
         lease.put("generation", 1);
@@ -129,96 +127,92 @@ class SchemaIdsTest {
     }
 
     @Test
-    void shouldFindTheTopicNameThatARetiredSchemaWrote() throws Exception {
-        Schema retired = withoutNullableFields();
-        boolean[] ids = withRetired(retired).idsOf(retired.getFullName());
-        byte[] framed = writtenWith(retired);
-
-        long range = PublicationBytes.topicRange(framed, ids);
-
-        assertThat(new String(framed, (int) (range >>> 32), (int) range, StandardCharsets.UTF_8))
-                .isEqualTo("city/parking");
-        byte[] owner = Framing.encode(new Owner("x"));
-        assertThatThrownBy(() -> PublicationBytes.topicRange(owner, ids)).isInstanceOf(UndecodableException.class);
-    }
-
-    @Test
-    void shouldNotKnowARetiredSchemaThatIsNotInTheTable() {
+    void shouldTellAnUnknownSchemaFromDamage() {
         assertThatThrownBy(() -> Framing.decode(writtenWith(withoutNullableFields())))
-                .isInstanceOf(UndecodableException.class)
-                .hasMessageStartingWith("unknown schema id " + OLD + "; a version of Hereabouts that is too old");
+                .isInstanceOf(UnknownSchemaException.class)
+                .hasMessageEndingWith("with schema id " + OLD + ", which is not stored");
+        assertThatThrownBy(() -> Framing.decode(new byte[] {0, 0, 0, 0, 7}))
+                .isExactlyInstanceOf(UndecodableException.class);
     }
 
     /** In a rolling upgrade, a process reads records from processes that were upgraded before it. */
     @Test
-    void shouldReadWhatTheNextReleaseWritesAndWriteWhatThisOneDoes() throws Exception {
-        SchemaTable table = withNext(withFieldBeforePayload("here"));
+    void shouldLookUpWhatTheNextReleaseWritesOnceAndWriteWhatThisOneDoes() throws Exception {
+        Schema next = changed(fields -> fields.addFirst(new Schema.Field("from", Schema.create(Schema.Type.STRING))));
+        SchemaTable table = currentOnly();
+        List<Integer> lookups = new ArrayList<>();
+        table.sources.add(id -> {
+            lookups.add(id);
+            table.learn(id, SchemaIds.textOf(next));
+        });
         Framing.Codec codec = new Framing.Codec(table);
-        GenericData.Record written = new GenericData.Record(table.schemaOf(NEW));
+        GenericData.Record written = new GenericData.Record(next);
         Publication expected = publication();
         for (Schema.Field field : Publication.getClassSchema().getFields()) {
             written.put(field.name(), expected.get(field.pos()));
         }
         written.put("from", "there");
-        byte[] framed = written(NEW, written);
 
-        assertThat(codec.decode(framed))
-                .as("the field it does not know is left out")
-                .isEqualTo(expected);
+        assertThat(List.of(codec.decode(written(NEW, written)), codec.decode(written(NEW, written))))
+                .as("the field that it does not know is left out")
+                .containsOnly(expected);
+        assertThat(lookups).containsExactly(NEW);
         assertThat(Framing.schemaId(codec.encode(expected))).isEqualTo(SchemaIds.PUBLICATION);
-        long range = PublicationBytes.topicRange(
-                framed, table.idsOf(Publication.getClassSchema().getFullName()));
-        assertThat(new String(framed, (int) (range >>> 32), (int) range, StandardCharsets.UTF_8))
-                .isEqualTo("city/parking");
     }
 
     @Test
-    void shouldRefuseANextSchemaThatNeighborsCouldNotRead() {
-        assertThatThrownBy(() -> withNext(withFieldBeforePayload(null)))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("schema id " + NEW + ": what the current Publication writes cannot be read")
-                .hasMessageContaining("from");
-        assertThatThrownBy(() -> withNext(changed(fields -> fields.remove(0))))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("schema id " + NEW + ": what the next Publication writes cannot be read")
-                .hasMessageContaining("topic");
-        assertThatThrownBy(() -> withNext(changed(fields -> Collections.swap(fields, 0, 1))))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("schema id " + NEW
-                        + " (next) begins with 'location', expected 'topic' as in the current Publication");
-        assertThatThrownBy(() -> withNext(changed(fields -> Collections.swap(fields, 2, 3))))
-                .hasMessageContaining("begins with 'publicationId', expected 'geofence'");
+    void shouldNotLearnASchemaThatAvroCannotResolve() {
+        Map<String, String> reasonsByText = Map.of(
+                SchemaIds.textOf(changed(List::removeFirst)),
+                "READER_FIELD_MISSING_DEFAULT_VALUE topic",
+                SchemaIds.textOf(Owner.getClassSchema()),
+                "no schema id for io.hereabouts.schemas.avro.Owner",
+                "{",
+                "cannot resolve");
+
+        reasonsByText.forEach((text, reason) -> {
+            SchemaTable table = currentOnly();
+            table.learn(NEW, text);
+            assertThatThrownBy(() -> table.schemaOf(NEW))
+                    .isInstanceOf(UnknownSchemaException.class)
+                    .hasMessageContaining(reason);
+        });
+    }
+
+    @Test
+    void shouldNeverReplaceAKnownSchemaByALearnedOne() throws Exception {
+        SchemaTable table = currentOnly();
+
+        table.learn(SchemaIds.PUBLICATION, SchemaIds.textOf(withoutNullableFields()));
+
+        assertThat(table.schemaOf(SchemaIds.PUBLICATION)).isSameAs(Publication.getClassSchema());
+    }
+
+    @Test
+    void shouldConvertOnlyARecordOfTheSameKind() throws Exception {
+        byte[] owner = Framing.encode(new Owner("x"));
+
+        assertThat(Framing.convertTo(SchemaIds.OWNER, owner)).isSameAs(owner);
+        assertThatThrownBy(() -> PublicationBytes.current(owner)).hasMessage("expected Publication, found Owner");
     }
 
     @Test
     void shouldRefuseATableThatContradictsItself() {
         Map<Integer, Schema> current = Map.of(OLD, Owner.getClassSchema());
-        assertThatThrownBy(() -> new SchemaTable(current, current, Map.of()))
-                .hasMessage("schema id " + OLD + " is retired and something else");
-        assertThatThrownBy(() -> new SchemaTable(current, Map.of(), current))
-                .hasMessage("schema id " + OLD + " is next and something else");
-        assertThatThrownBy(() -> new SchemaTable(current, Map.of(NEW, Publication.getClassSchema()), Map.of()))
+
+        assertThatThrownBy(() -> new SchemaTable(current, current)).hasMessage("schema id " + OLD + " is used twice");
+        assertThatThrownBy(() -> new SchemaTable(current, Map.of(NEW, Publication.getClassSchema())))
                 .hasMessageContaining("no schema id for io.hereabouts.schemas.avro.Publication");
-        assertThatThrownBy(() -> new SchemaTable(current, Map.of(), Map.of(25, Owner.getClassSchema())))
+        assertThatThrownBy(() -> new SchemaTable(current, Map.of(25, Owner.getClassSchema())))
                 .hasMessage("schema id 25, expected BASE + 1 to BASE + 999");
     }
 
     private static SchemaTable withRetired(Schema retired) {
-        return new SchemaTable(
-                Map.of(SchemaIds.PUBLICATION, Publication.getClassSchema()), Map.of(OLD, retired), Map.of());
+        return new SchemaTable(Map.of(SchemaIds.PUBLICATION, Publication.getClassSchema()), Map.of(OLD, retired));
     }
 
-    private static SchemaTable withNext(Schema next) {
-        return new SchemaTable(
-                Map.of(SchemaIds.PUBLICATION, Publication.getClassSchema()), Map.of(), Map.of(NEW, next));
-    }
-
-    /** Returns the schema of a publication with one more field. The payload is still the last field. */
-    private static Schema withFieldBeforePayload(@Nullable String value) {
-        return changed(fields -> {
-            Schema text = Schema.create(Schema.Type.STRING);
-            fields.add(fields.size() - 1, new Schema.Field("from", text, null, value));
-        });
+    private static SchemaTable currentOnly() {
+        return new SchemaTable(Map.of(SchemaIds.PUBLICATION, Publication.getClassSchema()), Map.of());
     }
 
     private static Schema changed(Consumer<List<Schema.Field>> change) {
@@ -250,7 +244,6 @@ class SchemaIdsTest {
 
     private static Schema withoutFieldsWithDefaults(Schema current) {
         List<Schema.Field> fields = current.getFields().stream()
-                // The first three fields stay, because routers read them.
                 .filter(field -> !field.hasDefaultValue() || field.pos() < 3)
                 .map(field -> new Schema.Field(field.name(), field.schema()))
                 .toList();

@@ -76,7 +76,7 @@ class DoctorIT {
     @Order(1)
     void shouldBeGreenOnAnEmptyWorld() throws Exception {
         assertThat(doctor(0))
-                .hasSize(12)
+                .hasSize(13)
                 .allSatisfy((check, state) -> assertThat(state)
                         .as(check)
                         .isEqualTo(
@@ -110,7 +110,7 @@ class DoctorIT {
 
         assertThat(text.code()).as(text.out()).isZero();
         assertThat(text.out().lines())
-                .hasSize(12)
+                .hasSize(13)
                 .filteredOn(line ->
                         !line.startsWith("ok") && !line.matches("skipped +(tracker|history) +no \\w+ has run yet.*"))
                 .singleElement()

@@ -4,6 +4,7 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.TrackedEntityBytes;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.tracker.entity.EntityQuota.Usage;
 import io.hereabouts.tracker.message.ForgetRequest;
 import io.hereabouts.tracker.message.Report;
@@ -92,8 +93,12 @@ public final class EntityStore implements AutoCloseable {
         }
     }
 
-    /** Returns the state of an entity; null if there is none. The caller must not change the result. */
-    public @Nullable TrackedEntity get(String entity) {
+    /**
+     * Returns the state of an entity; null if there is none. The caller must not change the result.
+     *
+     * @throws UnknownSchemaException if only another release can read the state, which must then not be replaced
+     */
+    public @Nullable TrackedEntity get(String entity) throws UnknownSchemaException {
         TrackedEntity cached = cache.get(entity);
         if (cached != null) {
             return unlessForgotten(entity, cached);
@@ -102,11 +107,22 @@ public final class EntityStore implements AutoCloseable {
         return bytes == null ? null : decode(entity, bytes);
     }
 
-    private @Nullable TrackedEntity decode(String entity, byte[] bytes) {
+    /** Returns the state like {@link #get}, but also null if only another release can read it. */
+    public @Nullable TrackedEntity getIfReadable(String entity) {
+        try {
+            return get(entity);
+        } catch (UnknownSchemaException e) {
+            return null;
+        }
+    }
+
+    private @Nullable TrackedEntity decode(String entity, byte[] bytes) throws UnknownSchemaException {
         try {
             return unlessForgotten(entity, Framing.decode(bytes, TrackedEntity.class));
+        } catch (UnknownSchemaException e) {
+            throw e;
         } catch (UndecodableException e) {
-            LOG.error("Deleting the state of {}, because it cannot be read: {}", entity, e.getMessage());
+            LOG.error("Deleting the state of {}, because it is damaged: {}", entity, e.getMessage());
             delete(entity, null, /* isErased= */ false);
             return null;
         }
@@ -258,9 +274,13 @@ public final class EntityStore implements AutoCloseable {
             }
         }
         for (KeyValue<String, byte[]> entry : page) {
-            TrackedEntity state = decode(entry.key, entry.value);
-            if (state != null) {
-                visitor.accept(entry.key, state);
+            try {
+                TrackedEntity state = decode(entry.key, entry.value);
+                if (state != null) {
+                    visitor.accept(entry.key, state);
+                }
+            } catch (UnknownSchemaException e) {
+                LOG.debug("Skipping the state of {}: {}", entry.key, e.getMessage());
             }
         }
         return next;

@@ -1,9 +1,13 @@
 package io.hereabouts.tracker.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
+import io.hereabouts.schemas.record.UnknownSchemaException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +42,7 @@ class EntityStoreTest {
     }
 
     private void put(String entity, long time) {
-        store.put(entity, heardAt(time), store.get(entity) == null);
+        store.put(entity, heardAt(time), store.getIfReadable(entity) == null);
     }
 
     @Test
@@ -61,7 +65,7 @@ class EntityStoreTest {
 
         assertThat(stateStore.approximateNumEntries()).isGreaterThan(80);
         for (int van = 0; van < 100; van++) {
-            assertThat(store.get("van/" + van)).isEqualTo(heardAt(van));
+            assertThat(store.getIfReadable("van/" + van)).isEqualTo(heardAt(van));
         }
     }
 
@@ -88,5 +92,21 @@ class EntityStoreTest {
         put("van/2", 2);
 
         assertThat(stateStore.get("van/1")).isNotNull();
+    }
+
+    @Test
+    void shouldKeepAStateThatOnlyAnotherReleaseCanRead() {
+        byte[] foreign = ByteBuffer.wrap(Framing.encode(heardAt(1)))
+                .putInt(1, SchemaIds.BASE + 999)
+                .array();
+        stateStore.put("van/7", foreign);
+        put("van/8", 2);
+
+        Map<String, TrackedEntity> scanned = new HashMap<>();
+        assertThat(store.scan("", scanned::put)).isNull();
+
+        assertThatThrownBy(() -> store.get("van/7")).isInstanceOf(UnknownSchemaException.class);
+        assertThat(scanned).containsOnlyKeys("van/8");
+        assertThat(stateStore.get("van/7")).isEqualTo(foreign);
     }
 }

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -153,6 +154,8 @@ public final class GenerationsTopic implements HealthCheck, AutoCloseable {
         }
         try {
             now = Generations.parse(record.value(), record.headers());
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             LOG.warn("Skipping record {} of Kafka topic {}: {}", record.offset(), record.topic(), e.getMessage());
         }

@@ -58,6 +58,10 @@ public final class TopicAdmin implements AutoCloseable {
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PROBE_BACKOFF = Duration.ofMillis(50);
+
+    /** A {@code max.message.bytes} that suffices for {@code generations}, but that releases before 5.0.0 refuse. */
+    private static final String LOCK_OUT_BYTES = "500000";
+
     private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
 
     private final KafkaConnection kafka;
@@ -151,8 +155,8 @@ public final class TopicAdmin implements AutoCloseable {
                 }
                 boolean shortens = isLowered && key.equals(TopicConfig.RETENTION_MS_CONFIG);
                 if (!shortens) {
-                    alter(topic.name(), key, wanted);
-                } else if (mayShorten && alter(topic.name(), key, wanted)) {
+                    alter(topic.name(), key, wanted, warnings);
+                } else if (mayShorten && alter(topic.name(), key, wanted, warnings)) {
                     warnings.accept(topic.name() + ": shortened retention.ms from " + found + " to " + wanted
                             + " because of topics.retention; Kafka deletes older messages");
                 }
@@ -160,8 +164,17 @@ public final class TopicAdmin implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes the edges and the {@code topics init} of releases before 5.0.0, which read no stamp, fail their check of
+     * the Kafka topics. Does nothing if Kafka refuses the setting.
+     */
+    public void lockOutEarlierReleases() throws InterruptedException, ExecutionException {
+        alter(catalogue.generations(), TopicConfig.MAX_MESSAGE_BYTES_CONFIG, LOCK_OUT_BYTES, LOG::info);
+    }
+
     /** Changes a setting, and returns whether Kafka has accepted the change. */
-    private boolean alter(String topic, String key, String value) throws InterruptedException, ExecutionException {
+    private boolean alter(String topic, String key, String value, Consumer<String> refusals)
+            throws InterruptedException, ExecutionException {
         var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         try {
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
@@ -174,7 +187,7 @@ public final class TopicAdmin implements AutoCloseable {
             if (e.getCause() instanceof RetriableException) {
                 throw e;
             }
-            warnings.accept(topic + ": Kafka refuses " + key + "=" + value + ": "
+            refusals.accept(topic + ": Kafka refuses " + key + "=" + value + ": "
                     + requireNonNull(e.getCause()).getMessage());
             return false;
         }
@@ -208,6 +221,9 @@ public final class TopicAdmin implements AutoCloseable {
             if (topic.name().startsWith(catalogue.prefix() + "publications")
                     && actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0")) {
                 warnings.accept(topic.name() + ": closed for writes by a partition expansion that has not finished");
+            }
+            if (topic.name().equals(catalogue.generations())) {
+                actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, LOCK_OUT_BYTES);
             }
             TopicComparison comparison = TopicComparison.of(topic, actual);
             comparison.errors().forEach(error -> errors.add(topic.name() + ": " + error));

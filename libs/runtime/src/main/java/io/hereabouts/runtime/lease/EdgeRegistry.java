@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.UptimePeriod;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -128,7 +129,13 @@ public final class EdgeRegistry {
             leases.remove(edge);
             return new EdgeEvent(edge, EdgeEvent.Kind.LEASE_DELETED);
         }
-        EdgeLease lease = Framing.decode(value, EdgeLease.class);
+        EdgeLease lease;
+        try {
+            lease = Framing.decode(value, EdgeLease.class);
+        } catch (UnknownSchemaException e) {
+            // The record still shows that the edge is alive, so its lease must not expire.
+            lease = new EdgeLease("unknown", 0, 0, "", "", 0L, "its lease cannot be read: " + e.getMessage(), false);
+        }
         leases.put(
                 edge,
                 new Lease(

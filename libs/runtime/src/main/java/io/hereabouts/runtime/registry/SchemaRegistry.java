@@ -20,14 +20,13 @@ import org.apache.avro.Schema;
  * Serves the Avro schemas of Hereabouts through the read-only part of the REST API (v1) of Confluent Schema Registry,
  * so that Kafka tools can decode the records. The API is mounted at {@code /registry} of an {@link OpsEndpoint}.
  *
- * <p>The schemas come from the built-in table {@link SchemaIds}, so all processes of a release give the same answers.
- * Only the requests that list subjects need Kafka. Query parameters are ignored. Thread-safe.
+ * <p>The schemas come from {@link SchemaIds}, which includes those that a later release has stored. Query parameters
+ * are ignored. Thread-safe.
  */
 public final class SchemaRegistry {
 
     private static final String PATH = "/registry";
 
-    private final Map<Integer, Schema> schemas = SchemaIds.all();
     private final String topicPrefix;
     private final KafkaPing kafka;
 
@@ -149,12 +148,12 @@ public final class SchemaRegistry {
         return Map.of("subject", subject, "version", Subject.versionOf(id), "id", id, "schema", text(id));
     }
 
-    private String text(int id) {
-        return Objects.requireNonNull(schemas.get(id)).toString();
+    private static String text(int id) {
+        return Objects.requireNonNull(SchemaIds.all().get(id)).toString();
     }
 
-    private int id(String id) {
-        return schemas.keySet().stream()
+    private static int id(String id) {
+        return SchemaIds.all().keySet().stream()
                 .filter(known -> known.toString().equals(id))
                 .findAny()
                 .orElseThrow(() -> new RegistryException(40403, "Schema " + id + " not found"));

@@ -4,7 +4,6 @@ import io.hereabouts.schemas.record.SchemaIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
@@ -19,8 +18,6 @@ import org.apache.avro.SchemaNormalization;
 record Subject(String name, List<Integer> types) {
 
     static final String SUFFIX = "-value";
-
-    private static final SortedMap<Integer, Schema> SCHEMAS = SchemaIds.all();
 
     /**
      * The schema ids of the record types in each Kafka topic. The key is a regular expression for the name of the Kafka
@@ -71,20 +68,17 @@ record Subject(String name, List<Integer> types) {
     }
 
     /**
-     * Returns all schema ids of this subject in ascending order. They include the ids that only earlier releases wrote,
-     * and the ids that only the next release will write.
+     * Returns all schema ids of this subject in ascending order. They include the ids that only earlier or later
+     * releases write.
      */
     List<Integer> ids() {
-        return SCHEMAS.entrySet().stream()
+        return SchemaIds.all().entrySet().stream()
                 .filter(schema -> types.contains(SchemaIds.currentId(schema.getValue())))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /**
-     * Returns the schema id with which this release writes the subject's main record type. A newer id that only the
-     * next release will write is never returned, because processes of an older release may not be able to read it.
-     */
+    /** Returns the schema id with which this release writes the subject's main record type. */
     int latest() {
         return types.get(0);
     }
@@ -96,7 +90,8 @@ record Subject(String name, List<Integer> types) {
     Optional<Integer> idOf(Schema schema) {
         String form = SchemaNormalization.toParsingForm(schema);
         return ids().stream()
-                .filter(id -> SchemaNormalization.toParsingForm(SCHEMAS.get(id)).equals(form))
+                .filter(id -> SchemaNormalization.toParsingForm(SchemaIds.all().get(id))
+                        .equals(form))
                 .findFirst();
     }
 }

@@ -54,7 +54,8 @@ public final class OrphanedSessionCleanup {
     }
 
     /**
-     * Publishes the wills of all sessions that an edge owns, and deletes the sessions.
+     * Publishes the wills of all sessions that an edge owns, and deletes the sessions. A session that only another
+     * release can read is kept.
      *
      * @param sessions the current contents of the Kafka topic {@code sessions}
      * @return the number of wills that were published
@@ -64,6 +65,9 @@ public final class OrphanedSessionCleanup {
         List<Will> wills = new ArrayList<>();
         List<ProducerRecord<byte[], byte[]>> tombstones = new ArrayList<>();
         for (String client : sessions.clientsOf(edge.value())) {
+            if (sessions.unreadable(client).isPresent()) {
+                continue;
+            }
             sessions.lastWithCursor(client, "")
                     .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
             sessions.records(client).stream()

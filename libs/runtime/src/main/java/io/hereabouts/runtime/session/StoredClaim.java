@@ -4,9 +4,12 @@ import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,9 +58,7 @@ public final class StoredClaim {
             return;
         }
         if (part.equals(SessionKey.CURSOR)) {
-            StoredQueue queue = value == null
-                    ? null
-                    : Framing.decode(value, SessionCursor.class).getQueue();
+            StoredQueue queue = value == null ? null : decodeCursor(value).getQueue();
             needs = queue == null
                     ? Map.of()
                     : queue.getNeeds().entrySet().stream()
@@ -65,6 +66,9 @@ public final class StoredClaim {
                                     need -> need.getKey().intern(), Map.Entry::getValue));
             cursor = value;
             return;
+        }
+        if (value != null) {
+            requireKnownSchemas(part, value);
         }
         Map<String, byte[]> parts = otherParts();
         if (value == null) {
@@ -74,6 +78,27 @@ public final class StoredClaim {
         }
         packed = Parts.pack(parts);
         unpacked = packed == null ? parts : null;
+    }
+
+    /** Decodes a cursor, and checks the schemas of the records that it contains. */
+    private static SessionCursor decodeCursor(byte[] value) throws UndecodableException {
+        SessionCursor read = Framing.decode(value, SessionCursor.class);
+        if (read.getQueue() != null) {
+            Framing.requireKnownSchema(read.getQueue().getFront());
+            Framing.requireKnownSchema(read.getQueue().getBack());
+        }
+        if (read.getEvents() != null) {
+            Framing.requireKnownSchema(read.getEvents().getRecent());
+        }
+        return read;
+    }
+
+    private static void requireKnownSchemas(String part, byte[] value) throws UnknownSchemaException {
+        Framing.requireKnownSchema(ByteBuffer.wrap(value));
+        Optional<Will> will = part.startsWith(SessionKey.WILL_PREFIX) ? decode(value, Will.class) : Optional.empty();
+        if (will.isPresent()) {
+            Framing.requireKnownSchema(will.get().getPublication());
+        }
     }
 
     /** Decodes a claim, without a copy of the edge id, or of a user name that equals the client id. */

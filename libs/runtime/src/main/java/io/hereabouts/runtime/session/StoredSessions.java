@@ -10,6 +10,7 @@ import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,6 +71,9 @@ public final class StoredSessions {
     private final Map<String, Checkpoint> checkpoints = new HashMap<>();
     private final Map<SessionKey, Upload> uploads = new ConcurrentHashMap<>();
 
+    /** The records that only another release can read, by client id. Checkpoints have the empty client id. */
+    private final Map<String, Map<SessionKey, UnknownSchemaException>> unreadable = new HashMap<>();
+
     /**
      * Reads the Kafka topic {@code sessions} once to its end. The result contains all checkpoints, but only the
      * sessions whose client id the predicate accepts.
@@ -108,6 +112,21 @@ public final class StoredSessions {
                 applyUpload(key, record);
                 return Optional.empty();
             }
+            return applyOrSetAside(key, record, deduplicate, observer) ? Optional.of(key) : Optional.empty();
+        } catch (UndecodableException e) {
+            LOG.warn("Skipping the record of {} at offset {}: {}", record.topic(), record.offset(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Applies a record of a claim or a checkpoint. Returns false if it is set aside as {@link #unreadable}. */
+    private boolean applyOrSetAside(
+            SessionKey key,
+            ConsumerRecord<byte[], byte[]> record,
+            UnaryOperator<SessionKey> deduplicate,
+            Observer observer)
+            throws UndecodableException {
+        try {
             if (!key.isCheckpoint()) {
                 apply(deduplicate.apply(key), record.value(), observer);
             } else if (record.value() == null) {
@@ -116,11 +135,39 @@ public final class StoredSessions {
                 EdgeCheckpoint value = Framing.decode(record.value(), EdgeCheckpoint.class);
                 checkpoints.put(key.claim(), new Checkpoint(value, record.timestamp()));
             }
-            return Optional.of(key);
-        } catch (UndecodableException e) {
-            LOG.warn("Skipping the record of {} at offset {}: {}", record.topic(), record.offset(), e.getMessage());
+        } catch (UnknownSchemaException e) {
+            unreadable.computeIfAbsent(key.client(), _ -> new HashMap<>()).put(key, e);
+            return false;
+        }
+        unreadable.computeIfPresent(key.client(), (_, all) -> all.remove(key) != null && all.isEmpty() ? null : all);
+        return true;
+    }
+
+    /**
+     * Returns why only another release can read the session of a client id, or the checkpoint that the session depends
+     * on. The other methods then describe the session wrongly, so nobody may restore it, or delete any of its records.
+     */
+    public Optional<UnknownSchemaException> unreadable(String client) {
+        if (unreadable.isEmpty()) {
             return Optional.empty();
         }
+        return unreadable.getOrDefault(client, Map.of()).values().stream()
+                .findFirst()
+                .or(() -> claims(client).stream()
+                        .flatMap(claim -> unreadableCheckpoint(claim.edge()).stream())
+                        .findFirst());
+    }
+
+    /** Returns why only another release can read the last checkpoint of the edge with this id. */
+    public Optional<UnknownSchemaException> unreadableCheckpoint(String edge) {
+        SessionKey key = SessionKey.checkpoint(edge);
+        return Optional.ofNullable(
+                unreadable.getOrDefault(key.client(), Map.of()).get(key));
+    }
+
+    /** Returns whether any session or checkpoint is {@link #unreadable}, and so may need any edge's deliveries. */
+    public boolean hasUnreadable() {
+        return !unreadable.isEmpty();
     }
 
     private void apply(SessionKey key, byte @Nullable [] value, Observer observer) throws UndecodableException {
@@ -340,9 +387,13 @@ public final class StoredSessions {
 
     /**
      * Returns the lowest offset in a Kafka topic of deliveries that any stored session still
-     * {@linkplain StoredClaim#needs needs}, or empty if no session needs one.
+     * {@linkplain StoredClaim#needs needs}, or empty if no session needs one. An {@link #unreadable} session may need
+     * every offset.
      */
     public OptionalLong lowestNeeded(String kafkaTopic) {
+        if (hasUnreadable()) {
+            return OptionalLong.of(0);
+        }
         NavigableMap<Long, Integer> offsets = needed.get(kafkaTopic);
         return offsets == null ? OptionalLong.empty() : OptionalLong.of(offsets.firstKey());
     }

@@ -9,6 +9,7 @@ import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.micrometer.core.instrument.Counter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -138,7 +139,13 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
     private void apply(ConsumerRecord<byte[], byte[]> record) {
         try {
             EntityId id = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
-            table.apply(id, record.value(), UserHeader.read(record.headers()));
+            try {
+                table.apply(id, record.value(), UserHeader.read(record.headers()));
+            } catch (UnknownSchemaException e) {
+                // The state that the record has replaced must not pass for the latest one.
+                table.apply(id, null, null);
+                throw e;
+            }
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.atLevel(badRecords.count() == 0 ? Level.WARN : Level.DEBUG)
                     .log(

@@ -37,6 +37,7 @@ class DocumentedTopicsTest {
             Map.entry(TOPICS.edges(), "the lease of each edge"),
             Map.entry(TOPICS.rules(), "the last versions of the rules; which world model is used"),
             Map.entry(TOPICS.generations(), "the state of a partition expansion"),
+            Map.entry(TOPICS.releases(), "the schemas, the oldest usable release, and the running processes"),
             Map.entry(TOPICS.logEnds(), "the end of each partition, to detect log truncation"),
             Map.entry(TOPICS.deadLetters(), "records that could not be processed"),
             Map.entry(TOPICS.deliveries(EDGE), "the messages for one edge"),

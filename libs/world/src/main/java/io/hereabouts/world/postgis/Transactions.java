@@ -2,6 +2,7 @@ package io.hereabouts.world.postgis;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.hereabouts.runtime.release.Release;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldUnavailableException;
 import java.sql.Connection;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Properties;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
+import org.flywaydb.core.api.MigrationInfo;
 
 /**
  * A connection pool that runs work in database transactions. It retries the work after a conflict or a lost connection,
@@ -20,6 +22,9 @@ final class Transactions implements AutoCloseable {
 
     private static final int CONFLICT_ATTEMPTS = 5;
     private static final Duration NETWORK_SLACK = Duration.ofSeconds(3);
+
+    /** Begins the description of a migration that stamps the database, as {@code V7__needs_hereabouts_6.0.0.sql} would. */
+    private static final String STAMP = "needs hereabouts ";
 
     private final PostgisConnection target;
     private final HikariDataSource pool;
@@ -33,10 +38,16 @@ final class Transactions implements AutoCloseable {
      * Migrates the schema, and then opens the connection pool.
      *
      * @param limit the timeout of each statement in {@link #read} and {@link #readInAutoCommit}
+     * @throws IllegalStateException if the database needs a newer release
      */
     static Transactions open(PostgisConnection target, Duration limit) throws WorldUnavailableException {
         try {
-            schema(target).migrate();
+            Flyway schema = schema(target);
+            for (MigrationInfo migration : schema.info().applied()) {
+                Release.after(STAMP, migration.getDescription())
+                        .ifPresent(stamp -> stamp.requireFor(target.toString()));
+            }
+            schema.migrate();
         } catch (FlywayException e) {
             throw new WorldUnavailableException("cannot prepare the schema in " + target + ": " + e.getMessage(), e);
         }

@@ -58,6 +58,23 @@ final class PostgisWorldIT extends WorldModelContract {
     }
 
     @Test
+    void shouldRefuseADatabaseThatNeedsANewerRelease() throws Exception {
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        PostgisWorlds.open(database, ResolutionLimits.DEFAULT).close();
+        try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());
+                Statement statement = connection.createStatement()) {
+            statement.execute("""
+                    INSERT INTO hereabouts.flyway_schema_history
+                        (installed_rank, version, description, type, script, installed_by, execution_time, success)
+                    VALUES (999, '999', 'needs hereabouts 99.1.0', 'SQL', 'V999__needs_hereabouts_99.1.0.sql', '', 0, true)
+                    """);
+        }
+
+        assertThatThrownBy(() -> PostgisWorlds.open(database, ResolutionLimits.DEFAULT))
+                .hasMessageContaining("needs Hereabouts 99.1.0 or newer");
+    }
+
+    @Test
     void shouldGoOnWhenTheServerEndedItsConnections() throws Exception {
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
         try (PostgisWorld world = PostgisWorlds.open(database, ResolutionLimits.DEFAULT)) {

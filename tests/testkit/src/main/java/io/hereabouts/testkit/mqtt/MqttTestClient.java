@@ -114,6 +114,28 @@ public final class MqttTestClient implements AutoCloseable {
         return this;
     }
 
+    /** Connects like {@link #startSession}, with a will of QoS 1 that is delayed until the session ends. */
+    public void startSessionWithDelayedWill(long expirySeconds, String topic, String payload) {
+        blocking()
+                .connectWith()
+                .sessionExpiryInterval(expirySeconds)
+                .willPublish()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload(payload.getBytes(StandardCharsets.UTF_8))
+                .delayInterval(expirySeconds)
+                .applyWillPublish()
+                .send();
+    }
+
+    /** Disconnects with reason code 0x04, so that the broker keeps the will. */
+    public void disconnectWithWill() {
+        blocking()
+                .disconnectWith()
+                .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                .send();
+    }
+
     /**
      * Connects without Clean Start and with this Session Expiry Interval. Returns the Session Present flag of the
      * CONNACK.
