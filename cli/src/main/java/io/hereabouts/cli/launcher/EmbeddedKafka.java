@@ -1,8 +1,7 @@
 package io.hereabouts.cli.launcher;
 
-import io.hereabouts.runtime.ops.Directories;
-import java.util.stream.Stream;
 import io.hereabouts.cli.damage.KafkaDirectory;
+import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -32,8 +32,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * A Kafka broker that runs in this process and is its own controller (KRaft). It listens on a loopback port, and keeps
- * its data in a directory across restarts. It has no replication and no security, so it is meant for trying Hereabouts
- * out and for tests.
+ * its data in a directory across restarts. It has no replication and no security. It syncs the writes of those Kafka
+ * topics that ask for it; see {@link io.hereabouts.runtime.kafka.DurableTopics}.
  */
 public final class EmbeddedKafka implements AutoCloseable {
 

@@ -3,11 +3,11 @@ package io.hereabouts.cli.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.cli.damage.KafkaDirectory;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.hereabouts.cli.damage.KafkaDirectory;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.Edge;
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.cli.launcher.ExistingTopics;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.city.CityClients;
 import io.hereabouts.testkit.kafka.TestKafka;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.junit.jupiter.api.Test;
@@ -29,9 +33,8 @@ class BrokerLossIT {
 
     @Test
     void shouldKeepAllGuaranteesWhenOneOfThreeBrokersIsLost(@TempDir Path directory) throws Exception {
-        TopicCatalogue topics = new TopicCatalogue("hereabouts.", 3, (short) 3, Duration.ofDays(1));
         try (TestKafka kafka = TestKafka.start(3, KAFKA_SETTINGS);
-                Cluster cluster = new Cluster(directory, kafka.bootstrapServers(), topics)) {
+                Cluster cluster = new Cluster(directory, kafka.bootstrapServers(), defaultTopics(kafka))) {
             cluster.startResolver(cluster.newWorld(Cluster.CITY));
             cluster.startRouter();
             // The edge is not told the replication factor, so its own Kafka topic must inherit that of the others.
@@ -50,13 +53,20 @@ class BrokerLossIT {
                     .flatMap(TopicDescription::partitions)
                     .allMatch(partition -> partition.replicas().size() == 3);
 
-            TopicDescription sessions = Objects.requireNonNull(described.get(topics.sessions()));
+            TopicDescription sessions = Objects.requireNonNull(described.get(cluster.topics.sessions()));
             kafka.stopBroker(sessions.partitions().get(0).leader().id());
 
             run.awaitDeliveries();
             run.finish(0).assertComplete();
             cluster.add(new SubackProbe(Cluster.CITY, ports[0], ports[0])).verify();
         }
+    }
+
+    /** Returns the Kafka topics that {@code topics init} would create without {@code topics.replication}. */
+    private static TopicCatalogue defaultTopics(TestKafka kafka) throws Exception {
+        return ExistingTopics.read(
+                KafkaConnection.to(kafka.bootstrapServers()),
+                Settings.load(Optional.empty(), Map.of("topics.partitions", "3"), Map.of()));
     }
 
     private static Map<String, TopicDescription> describeTopics(Cluster cluster) throws Exception {
