@@ -25,11 +25,9 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      # UpgradeIT builds the previous release from the history. Without git, the checkout would have only the files.
+      # Without git, the checkout would have only the files.
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git libatomic1 procps
       - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0
       - uses: ./.github/actions/toolchain
       - run: ./verify full ${{ matrix.part }}
       - if: always()
