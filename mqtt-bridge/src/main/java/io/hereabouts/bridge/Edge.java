@@ -106,7 +106,14 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 producers.publications().bufferBytes(),
                 producers.kafkaDown());
         var writer = new PublicationWriter(producers, config.topics().at(initial.published()), backpressure);
-        var store = new InterestStore(lifecycle, config, loop, metrics, interestWriter, initial);
+        var store = new InterestStore(
+                lifecycle,
+                config,
+                loop,
+                metrics,
+                interestWriter,
+                initial,
+                sessionTopic.peers().registry()::hasUnreadable);
         var interests = store.interests();
         var generations = member.followGenerations(initial, writer, interests);
         var logs = new KafkaDeliveryLog(lifecycle, config, loop, admin, producers.qos2(), generations);

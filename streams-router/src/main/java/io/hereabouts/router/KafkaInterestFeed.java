@@ -107,13 +107,19 @@ final class KafkaInterestFeed implements InterestFeed, AutoCloseable {
             if (record.value() == null) {
                 interests.remove(interest);
             } else {
-                Framing.decode(record.value(), InterestRequest.class);
+                validate(record.value());
                 interests.add(interest);
             }
-        } catch (UnknownSchemaException e) {
-            throw e.stop(record);
         } catch (UndecodableException e) {
             LOG.debug("Skipping offset {} of {}-{}: {}", record.offset(), topic, record.partition(), e.getMessage());
+        }
+    }
+
+    private static void validate(byte[] request) throws UndecodableException {
+        try {
+            Framing.decode(request, InterestRequest.class);
+        } catch (UnknownSchemaException e) {
+            // The key has all that a router needs.
         }
     }
 

@@ -13,6 +13,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.schemas.status.TrackerStatus;
 import io.hereabouts.tracker.message.Outcome;
 import java.nio.charset.StandardCharsets;
@@ -121,6 +122,8 @@ final class EventForwarder implements TopicFollower.Task {
             if (TrackerTopics.isPublished(event.getTopic()) || TrackerTopics.isExpiry(event)) {
                 to.send(EntityId.of(new String(record.key(), StandardCharsets.UTF_8)), event);
             }
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException | IllegalArgumentException e) {
             // Only trackers write this Kafka topic, so dead letters are too rare to keep a producer open for them.
             try (var producer = new KafkaProducer<byte[], byte[]>(kafka.producer("hereabouts-tracker-dead-letter"))) {

@@ -59,7 +59,7 @@ final class SchemasCheck {
                 : Optional.of(affected.equals(List.of(topics.deadLetters())) ? found.atMostWarning() : found);
     }
 
-    /** Returns the ids that a running process cannot read, and those that stopped a process and are still unknown. */
+    /** Returns the ids that a running process cannot read, and those of other reports that are still unknown. */
     private static Set<Integer> unknownIds(ReleasesLog log) {
         Set<Integer> ids = new TreeSet<>();
         log.reports().stream().map(ProcessReport::unknownSchemas).forEach(ids::addAll);

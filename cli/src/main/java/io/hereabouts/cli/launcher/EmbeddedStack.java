@@ -305,7 +305,7 @@ public final class EmbeddedStack implements AutoCloseable {
     private static Wiring wiring(StackSettings settings, String servers) throws Exception {
         KafkaConnection kafka = Settings.kafka(settings, servers);
         TopicCatalogue topics = ExistingTopics.read(kafka, settings);
-        new ReleasesTopic(kafka, topics).check();
+        new ReleasesTopic(kafka, topics).checkForWriting();
         ExistingTopics.requirePartitions(settings, topics);
         return Wiring.of(settings, kafka, topics);
     }
@@ -325,6 +325,10 @@ public final class EmbeddedStack implements AutoCloseable {
                     .toList());
             if (!problems.isEmpty()) {
                 throw new IllegalStateException(String.join("; ", problems));
+            }
+            // On the embedded Kafka, an earlier 'up' gets the clearer refusal of WorldIdentity instead.
+            if (wiring.settings().kafka().bootstrapServers().isPresent()) {
+                admin.lockOutEarlierReleases();
             }
             return created;
         }

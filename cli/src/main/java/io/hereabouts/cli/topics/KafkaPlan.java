@@ -1,6 +1,7 @@
 package io.hereabouts.cli.topics;
 
 import io.hereabouts.runtime.kafka.DurableTopics;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * The Kafka topics and ACLs that those who run Kafka must create for Hereabouts. The names of the fields are the keys
@@ -137,8 +139,17 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         catalogue.replicationFactor(),
                         topic.required(),
                         catalogue.durability(catalogue.replicationFactor()),
-                        topic.tuning()))
+                        tuningOf(topic, catalogue)))
                 .toList();
+    }
+
+    /** Adds the setting of {@link TopicAdmin#lockOutEarlierReleases}, which the planned ACLs do not let it make. */
+    private static Map<String, String> tuningOf(TopicSpec topic, TopicCatalogue catalogue) {
+        Map<String, String> tuning = topic.tuning();
+        if (topic.name().equals(catalogue.generations())) {
+            tuning.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, TopicAdmin.LOCK_OUT_BYTES);
+        }
+        return tuning;
     }
 
     /** Returns the lines of a shell script that carries out the plan with Kafka's tools. It can be run repeatedly. */

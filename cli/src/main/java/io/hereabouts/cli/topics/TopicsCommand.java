@@ -75,6 +75,8 @@ public final class TopicsCommand {
                     options.load(partitions == 0 ? Map.of() : Map.of("topics.partitions", String.valueOf(partitions)));
             TopicCatalogue topics = WorldAccess.topics(settings);
             ExistingTopics.requirePartitions(settings, topics);
+            ReleasesTopic releases = new ReleasesTopic(Settings.kafka(settings), topics);
+            releases.checkForWriting();
             List<String> warnings = new ArrayList<>();
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics, warnings::add)) {
                 TopicCatalogue current = admin.currentCatalogue();
@@ -88,7 +90,7 @@ public final class TopicsCommand {
                 // The changelog must not be created with a number of partitions that the check has found wrong.
                 if (errors.isEmpty()) {
                     create(admin, further);
-                    new ReleasesTopic(Settings.kafka(settings), topics).announce();
+                    releases.announce();
                     admin.lockOutEarlierReleases();
                 }
                 return report(errors, warnings, findings);

@@ -14,7 +14,9 @@ import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -260,7 +262,7 @@ public final class FieldJournal implements Journal {
 
     /**
      * Appends an entry that a peer has sent. A duplicate or undecodable publication is stored too, but never delivered,
-     * because a run must not have gaps.
+     * because a run must not have gaps. A publication is refused while its schema is unknown.
      */
     @Override
     public boolean append(Entry entry) {
@@ -278,6 +280,9 @@ public final class FieldJournal implements Journal {
                 return store(entry, relayed, publication, id);
             }
             metrics.duplicate();
+        } catch (UnknownSchemaException e) {
+            // The schema is in another run of the peer, which sends this entry again.
+            return false;
         } catch (UndecodableException e) {
             metrics.ignored("undecodable");
         }
@@ -405,25 +410,28 @@ public final class FieldJournal implements Journal {
 
     /**
      * Returns the entry of a row, ready to be sent to a peer or the uplink. The time that the publication has spent in
-     * this journal is subtracted from its Message Expiry Interval.
+     * this journal is subtracted from its Message Expiry Interval. A publication that another release has written is
+     * converted, because the uplink may not know that release.
      */
     public Entry outgoing(JournalStore.Row row) {
         Entry entry = row.entry();
+        if (entry.holdsState()) {
+            return entry;
+        }
         try {
-            RelayedPublication relayed =
-                    entry.holdsState() ? null : Framing.decode(entry.body(), RelayedPublication.class);
-            if (relayed == null || relayed.getExpiresIn() == null) {
+            RelayedPublication relayed = Framing.decode(entry.body(), RelayedPublication.class);
+            Long expiresIn = relayed.getExpiresIn();
+            if (expiresIn == null
+                    && Framing.hasSchemaId(ByteBuffer.wrap(entry.body()), SchemaIds.RELAYED_PUBLICATION)
+                    && Framing.hasSchemaId(relayed.getPublication(), SchemaIds.PUBLICATION)) {
                 return entry;
             }
-            long remaining = relayed.getExpiresIn() - Math.max(0, loop.now() - row.receivedAt());
-            return new Entry(
-                    entry.run(),
-                    entry.counter(),
-                    entry.name(),
-                    0,
-                    Framing.encode(RelayedPublication.newBuilder(relayed)
-                            .setExpiresIn(remaining)
-                            .build()));
+            Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
+            RelayedPublication outgoing = RelayedPublication.newBuilder(relayed)
+                    .setExpiresIn(expiresIn == null ? null : expiresIn - Math.max(0, loop.now() - row.receivedAt()))
+                    .setPublication(ByteBuffer.wrap(Framing.encode(publication)))
+                    .build();
+            return new Entry(entry.run(), entry.counter(), entry.name(), 0, Framing.encode(outgoing));
         } catch (UndecodableException e) {
             return entry;
         }

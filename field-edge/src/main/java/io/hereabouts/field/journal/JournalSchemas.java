@@ -34,6 +34,11 @@ public final class JournalSchemas implements SchemaSource, AutoCloseable {
         return schemas;
     }
 
+    /** Runs a task for each schema that enters a journal which is already {@linkplain #follow followed}. */
+    public static void afterLearning(FieldJournal journal, Runnable task) {
+        journal.followState(PREFIX, (_, _) -> task.run());
+    }
+
     /** Stores a schema unless the journal has it. A journal that is {@linkplain #follow followed} also learns it. */
     public static void store(FieldJournal journal, int id, String text) {
         if (journal.state(PREFIX + id) == null) {

@@ -3,12 +3,14 @@ package io.hereabouts.field.uplink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.field.journal.FieldJournal;
+import io.hereabouts.field.journal.JournalSchemas;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.avro.Members;
 import io.hereabouts.schemas.avro.NeighborhoodStatus;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SliceIds;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -71,24 +73,34 @@ public final class StoredMembers {
 
     private final FieldJournal journal;
     private final Map<NeighborhoodId, Known> known = new ConcurrentHashMap<>();
+
+    /** The records whose schema has not reached the journal yet. */
+    private final Map<NeighborhoodId, byte[]> unreadable = new ConcurrentHashMap<>();
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     public StoredMembers(FieldJournal journal) {
         this.journal = journal;
         journal.followState(PREFIX, (id, body) -> changed(NeighborhoodId.of(id), body));
+        JournalSchemas.afterLearning(journal, () -> Map.copyOf(unreadable).forEach(this::changed));
     }
 
     private void changed(NeighborhoodId neighborhood, byte[] body) {
+        unreadable.remove(neighborhood);
         try {
             if (body.length == 0) {
                 known.remove(neighborhood);
             } else {
                 known.put(neighborhood, new Known(Framing.decode(body, Members.class)));
             }
-            listeners.forEach(Runnable::run);
+        } catch (UnknownSchemaException e) {
+            // The members that the record has replaced are outdated.
+            known.remove(neighborhood);
+            unreadable.put(neighborhood, body);
         } catch (UndecodableException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+        listeners.forEach(Runnable::run);
     }
 
     /** Registers a listener that runs on the journal thread whenever the members of a neighborhood change. */

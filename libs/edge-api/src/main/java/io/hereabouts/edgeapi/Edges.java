@@ -141,7 +141,19 @@ public final class Edges {
 
     /** Disconnects a client like {@link #disconnect}, and discards its subscriptions and queued messages. */
     public void endSession(String client) {
-        change("DELETE", "/clients", client);
+        try {
+            change("DELETE", "/clients", client);
+        } catch (HttpStatusException e) {
+            // No edge lists a session that only another release can read, but each can delete it.
+            Map<String, String> query = Map.of("id", client);
+            if (e.status() != 404
+                    || edges.stream()
+                            .noneMatch(edge -> edge.send("DELETE", "/clients", query, authorization)
+                                    .join()
+                                    .isOk())) {
+                throw e;
+            }
+        }
     }
 
     /** Deletes offline sessions on all edges, with one request for each batch of sessions. */

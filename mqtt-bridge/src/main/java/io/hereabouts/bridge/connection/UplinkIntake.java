@@ -158,8 +158,9 @@ final class UplinkIntake implements PublishIntake {
                     return upload(relayed);
                 }
                 case SchemaText request -> {
-                    String json = SchemaIds.textOf(SchemaIds.schemaOf(request.getId()));
-                    send(new SchemaText(request.getId(), json), json.length());
+                    Optional.ofNullable(SchemaIds.all().get(request.getId()))
+                            .map(SchemaIds::textOf)
+                            .ifPresent(json -> send(new SchemaText(request.getId(), json), json.length()));
                 }
                 default ->
                     fieldEdges.report(client.id(), Framing.decode(message.payload(), FieldReport.class), this::send);

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.will.Wills;
 import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
+import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -55,6 +56,7 @@ final class HandOver {
     private final Wills wills;
     private final HeldInterests held;
     private final SessionWriter writer;
+    private final UnreadableSessions unreadable;
 
     /**
      * For each client in {@link SessionState#ACQUIRING}, the time at which this edge stops waiting for the previous
@@ -81,6 +83,7 @@ final class HandOver {
         this.wills = wills;
         this.held = held;
         this.writer = writer;
+        this.unreadable = new UnreadableSessions(peers, writer);
     }
 
     /**
@@ -110,7 +113,7 @@ final class HandOver {
      */
     void recover(String client, OwnClaim.Driver driver) {
         if (peers.registry().unreadable(client).isPresent()) {
-            held.restore(client);
+            unreadable.keepCheckpoint(client);
             return;
         }
         StoredClaim stored = null;
@@ -161,6 +164,8 @@ final class HandOver {
                 && cursor.getDisconnectedAt() != null
                 && cursor.getExpiryInterval() == own.session.expirySeconds
                 && cursor.getEvents() == null
+                && !own.written.parts.containsKey(
+                        SessionKey.CHECKPOINT_PREFIX + peers.self().value())
                 && peers.registry().records(own.client).size() == 1
                 && peers.checkpoint(peers.self().value()).isPresent();
     }
@@ -235,6 +240,10 @@ final class HandOver {
     private void acquire(OwnClaim own) {
         if (peers.registry().unreadable(own.client).isPresent()) {
             // Owning the client id would delete the earlier claims with the records that this edge cannot read.
+            acquiring.remove(own.client);
+            writer.delete(own);
+            own.apply(Transition.DROP);
+            claims.remove(own.client);
             return;
         }
         StoredClaim before = peers.registry().lastWithCursor(own.client, own.id).orElse(null);
@@ -340,6 +349,11 @@ final class HandOver {
                 reassignShared.run();
             }
         });
+    }
+
+    /** Deletes a session that only another release can read. Returns false if the client id has no such session. */
+    boolean deleteIfUnreadable(String client) {
+        return unreadable.delete(client);
     }
 
     /** Deletes this edge's claim of the client id if the client has neither a session nor a will here. */

@@ -134,12 +134,12 @@ final class SessionCoordinator implements OwnClaim.Driver {
 
     /**
      * Disconnects a client with reason code 0x98, and optionally ends its session. Returns false if this edge does not
-     * own a session of the client.
+     * own a session of the client. Any edge can end a session that it cannot read.
      */
     boolean disconnect(String client, boolean endsSession, String reason) {
         OwnClaim own = claims.get(client);
         if (own == null || own.session == null || own.state() == SessionState.RELEASING) {
-            return false;
+            return own == null && endsSession && handOver.deleteIfUnreadable(client);
         }
         ClientConnection connection = own.session.connection;
         if (endsSession) {

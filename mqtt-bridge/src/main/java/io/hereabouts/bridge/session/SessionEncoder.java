@@ -93,7 +93,8 @@ final class SessionEncoder {
     private static boolean isComparedInMemory(String part) {
         return part.startsWith(SessionKey.PAGE_PREFIX)
                 || part.startsWith(SessionKey.TRACKS_PREFIX)
-                || part.startsWith(SessionKey.WILL_PREFIX);
+                || part.startsWith(SessionKey.WILL_PREFIX)
+                || part.startsWith(SessionKey.CHECKPOINT_PREFIX);
     }
 
     /**

@@ -263,7 +263,8 @@ final class SessionLifecycle {
         Map<Long, byte[]> pages = stored.pages(SessionKey.PAGE_PREFIX, queue.getFirstPage(), queue.getPages());
         try {
             EdgeId edge = EdgeId.of(stored.edge());
-            LogPosition checkpoint = peers.checkpoint(stored.edge())
+            LogPosition checkpoint = UnreadableSessions.keptCheckpoint(stored)
+                    .or(() -> peers.checkpoint(stored.edge()))
                     .map(last ->
                             queue.getLagging() ? LogPosition.listed(edge, last) : LogPosition.acknowledged(edge, last))
                     .orElse(null);

@@ -51,7 +51,7 @@ enum SessionState {
         END(EMPTY, OFFLINE),
         LOSE(RELEASING, ACQUIRING, EMPTY, OFFLINE),
         RELEASE(GONE, RELEASING),
-        DROP(GONE, CLAIMING, EMPTY);
+        DROP(GONE, CLAIMING, ACQUIRING, EMPTY);
 
         final SessionState target;
 

@@ -169,7 +169,7 @@ public final class SessionTransfer {
     public void evict(String client, EdgeId to, boolean resumed) {
         List<String> ids = new ArrayList<>();
         registry.records(client).forEach(each -> ids.add(each.id()));
-        if (ids.isEmpty()) {
+        if (ids.isEmpty() || registry.unreadable(client).isPresent()) {
             return;
         }
         ids.add(TAKEN);

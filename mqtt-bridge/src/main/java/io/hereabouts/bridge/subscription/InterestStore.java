@@ -16,6 +16,8 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,8 @@ public final class InterestStore {
     /**
      * Creates the edge's interests, and starts to follow the Kafka topic {@code interests}.
      *
+     * @param hasUnknownHolders whether a session that only another release can read may need any interest. The
+     *     interests outside of shared subscriptions then stay in Kafka until the next start.
      * @throws org.apache.kafka.common.KafkaException if Kafka is unavailable
      */
     public InterestStore(
@@ -43,12 +47,13 @@ public final class InterestStore {
             EdgeLoop loop,
             EdgeMetrics metrics,
             InterestWriter writer,
-            Generations generations) {
+            Generations generations,
+            BooleanSupplier hasUnknownHolders) {
         this.fencing = lifecycle.fencing();
         this.metrics = metrics;
         this.interests = new Interests(
                 config.edge(),
-                writer,
+                keeping(writer, hasUnknownHolders),
                 generations.all().stream().map(Generation::number).toList(),
                 config.tuning().retry().toMillis(),
                 new SecureRandom().nextLong() >>> 2);
@@ -60,6 +65,27 @@ public final class InterestStore {
         loop.every(config.tuning().reconcile(), () -> renew(withdrawn.stillWithdrawn()));
         metrics.sampledGauge(loop, "hereabouts.edge.interests", interests::size);
         metrics.sampledGauge(loop, "hereabouts.edge.interests.waiting", interests::waiting);
+    }
+
+    private static Interests.Requests keeping(Interests.Requests requests, BooleanSupplier hasUnknownHolders) {
+        return new Interests.Requests() {
+            @Override
+            public void request(Interest interest, String descriptor, long requestId, @Nullable String user) {
+                requests.request(interest, descriptor, requestId, user);
+            }
+
+            @Override
+            public void ended(Interest interest, long requestId) {
+                requests.ended(interest, requestId);
+            }
+
+            @Override
+            public void withdraw(Interest interest) {
+                if (interest.isShared() || !hasUnknownHolders.getAsBoolean()) {
+                    requests.withdraw(interest);
+                }
+            }
+        };
     }
 
     public Interests interests() {

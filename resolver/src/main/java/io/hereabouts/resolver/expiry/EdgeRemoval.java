@@ -155,20 +155,19 @@ final class EdgeRemoval implements AutoCloseable {
             return;
         }
         log.write(Keys.lease(edge), null);
-        int found = deleteState(edge);
+        int found = endSessions(edge) ? deleteInterests(edge) : 0;
         LOG.warn("Edge {} on host {} has expired; deleted its {} interests", edge, removal.host(), found);
         enter(edge, RemovalPhase.WAITING, removal.host());
         barriers.remove(edge);
     }
 
     /**
-     * Ends the edge's sessions and deletes its interests from Kafka. The wills of its clients are published first,
-     * while the interests and subscriptions still exist.
+     * Deletes the edge's interests from Kafka. Call {@link #endSessions} first, so that the wills of the edge's clients
+     * are published while the interests and subscriptions still exist.
      *
      * @return the number of deleted interests
      */
-    private int deleteState(EdgeId edge) throws InterruptedException {
-        cleanUpSessions(edge);
+    private int deleteInterests(EdgeId edge) throws InterruptedException {
         List<StoredInterest> found = StoredInterest.find(kafka, topics, edge);
         for (StoredInterest record : found) {
             var _ = producer.send(new ProducerRecord<>(
@@ -235,7 +234,12 @@ final class EdgeRemoval implements AutoCloseable {
         return needed;
     }
 
-    private void cleanUpSessions(EdgeId edge) throws InterruptedException {
+    /**
+     * Ends the edge's sessions, and publishes their wills. Returns false if a session is kept because only another
+     * release can read it. That session still needs the edge's interests, deliveries and checkpoint.
+     */
+    private boolean endSessions(EdgeId edge) throws InterruptedException {
+        boolean isKept = false;
         try {
             Generations now = GenerationsTopic.read(kafka, topics, READ_TIMEOUT);
             var cleanup = new OrphanedSessionCleanup(topics.at(now.published()), producer, InstantSource.system());
@@ -244,9 +248,15 @@ final class EdgeRemoval implements AutoCloseable {
             for (int from = 0; from < clients.size(); from += SESSIONS_PER_BATCH) {
                 LOG.info("Ending the sessions of edge {}: {} remain", edge, clients.size() - from);
                 var batch = new HashSet<>(clients.subList(from, Math.min(clients.size(), from + SESSIONS_PER_BATCH)));
-                int wills = cleanup.cleanUp(edge, StoredSessions.read(kafka, topics, batch::contains));
-                meters.counter("hereabouts.resolver.wills").increment(wills);
+                StoredSessions sessions = StoredSessions.read(kafka, topics, batch::contains);
+                meters.counter("hereabouts.resolver.wills").increment(cleanup.cleanUp(edge, sessions));
+                isKept |= batch.stream()
+                        .anyMatch(client -> sessions.unreadable(client).isPresent());
             }
+            if (isKept) {
+                neededAt.put(edge, System.nanoTime());
+            }
+            return !isKept;
         } catch (TimeoutException e) {
             throw new KafkaException(e.getMessage(), e);
         }
@@ -258,9 +268,9 @@ final class EdgeRemoval implements AutoCloseable {
             abort(edge);
             return;
         }
-        if (deleteState(edge) > 0) {
-            // A zombie edge has written new interests. The removal starts waiting again, until the deletion of these
-            // interests has reached the routers.
+        if (!endSessions(edge) || deleteInterests(edge) > 0) {
+            // A session is kept, or a zombie edge has written new interests. The removal starts waiting again, until
+            // that session is gone, or the deletion of these interests has reached the routers.
             barriers.remove(edge);
             enter(edge, RemovalPhase.WAITING, removal.host());
             return;

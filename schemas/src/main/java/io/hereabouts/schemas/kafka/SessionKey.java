@@ -26,6 +26,10 @@ public record SessionKey(String client, String claim, String part) {
     public static final String WILL_PREFIX = "will:";
     public static final String PAGE_PREFIX = "page:";
     public static final String TRACKS_PREFIX = "tracks:";
+
+    /** Followed by an edge id, this part is the checkpoint from which the session continues in place of the newest. */
+    public static final String CHECKPOINT_PREFIX = "checkpoint:";
+
     private static final String UPLOAD_PREFIX = "upload:";
 
     public static SessionKey checkpoint(String edge) {

@@ -94,6 +94,11 @@ public final class Framing {
         return CODEC.get().encode(record);
     }
 
+    /** Returns whether the record in the remaining bytes of a buffer has this schema id. */
+    public static boolean hasSchemaId(ByteBuffer framed, int id) {
+        return framed.remaining() >= HEADER_BYTES && framed.getInt(framed.position() + 1) == id;
+    }
+
     /**
      * Checks that this process knows the schema of the record in the remaining bytes of a buffer. The record is not
      * decoded, so damage passes this check.

@@ -17,6 +17,12 @@ public final class UnknownSchemaException extends UndecodableException {
         this.id = id;
     }
 
+    /** Records no stack trace, because an edge keeps one exception for each unreadable record of a session. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
+
     public int id() {
         return id;
     }

@@ -14,6 +14,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.release.Release;
+import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
@@ -72,7 +73,7 @@ class UnknownSchemaIT {
     void shouldKeepTheRecordsRefuseTheirClientsAndNameThem() throws Exception {
         try (EmbeddedStack stack = cluster.startStack(Cluster.CITY.entities());
                 MqttTestClient device = MqttTestClient.connected(stack.mqttPort(), "device")) {
-            Stream.concat(UNKNOWN_KINDS.keySet().stream(), Stream.of("readable"))
+            Stream.concat(UNKNOWN_KINDS.keySet().stream(), Stream.of("readable", "deleted"))
                     .forEach(client -> leaveSession(stack.mqttPort(), client));
             device.subscribe("news", AT_LEAST_ONCE);
             device.blocking()
@@ -90,16 +91,30 @@ class UnknownSchemaIT {
         }
         originals.addAll(disguise(cluster.topics.retained(), "news", SchemaIds.PUBLICATION));
         originals.addAll(disguise(cluster.topics.entities(), Cluster.neighbor(), SchemaIds.ENTITY));
+        assertThat(disguise(cluster.topics.sessions(), "deleted\0", SchemaIds.SESSION_CURSOR))
+                .hasSize(1);
         Predicate<String> isAffected = key -> UNKNOWN_KINDS.containsKey(key.split("\0", -1)[0]);
         Map<String, String> sessions = values(cluster.topics.sessions(), isAffected);
 
-        try (EmbeddedStack stack = cluster.startStack(List.of())) {
+        try (EmbeddedStack stack = cluster.startServedStack(List.of()).stack()) {
             for (String client : UNKNOWN_KINDS.keySet()) {
                 try (MqttTestClient refused = MqttTestClient.create(stack.mqttPort(), client)) {
                     assertThat(refused.tryConnect()).as(client).isEqualTo(0x88);
                 }
             }
-            assertResumes(stack.mqttPort(), "readable");
+            assertResumes(stack.mqttPort(), "readable", "a");
+            assertThat(command("clients", "disconnect", "deleted", "--end-session")
+                            .code())
+                    .isZero();
+            await().until(() -> values(cluster.topics.sessions(), key -> key.startsWith("deleted\0"))
+                    .isEmpty());
+            // The last subscriber that the edge knows of leaves, and the routers must still deliver for the others.
+            try (MqttTestClient leaving = MqttTestClient.connected(stack.mqttPort(), "readable")) {
+                leaving.subscribe("other", AT_LEAST_ONCE);
+                leaving.publish("news", AT_LEAST_ONCE, "b");
+                leaving.publish("other", AT_LEAST_ONCE, "after b");
+                await().until(() -> leaving.payloads().contains("after b"));
+            }
             CommandResult doctor = command("doctor", "-p", String.valueOf(stack.mqttPort()));
             assertThat(doctor.code()).isOne();
             assertThat(doctor.out())
@@ -108,12 +123,14 @@ class UnknownSchemaIT {
             assertThat(command("world", "export").err()).contains("another release has written");
         }
 
-        assertThat(values(cluster.topics.sessions(), isAffected)).isEqualTo(sessions);
+        assertThat(values(cluster.topics.sessions(), isAffected)).containsAllEntriesOf(sessions);
         for (ConsumerRecord<byte[], byte[]> original : originals) {
             write(original, original.value());
         }
         int port = cluster.startStack(List.of()).mqttPort();
-        UNKNOWN_KINDS.keySet().forEach(client -> assertResumes(port, client));
+        UNKNOWN_KINDS.keySet().forEach(client -> assertResumes(port, client, "a", "b"));
+        await().until(() -> values(cluster.topics.sessions(), key -> key.contains(SessionKey.CHECKPOINT_PREFIX))
+                .isEmpty());
     }
 
     @Test
@@ -176,10 +193,10 @@ class UnknownSchemaIT {
         }
     }
 
-    private static void assertResumes(int port, String id) {
+    private static void assertResumes(int port, String id, String... queued) {
         try (MqttTestClient client = MqttTestClient.create(port, id)) {
             assertThat(client.resumeSession(SESSION_SECONDS)).as(id).isTrue();
-            await().untilAsserted(() -> assertThat(client.payloads()).as(id).containsExactly("a"));
+            await().untilAsserted(() -> assertThat(client.payloads()).as(id).containsExactly(queued));
         }
     }
 

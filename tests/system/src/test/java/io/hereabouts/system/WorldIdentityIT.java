@@ -1,12 +1,16 @@
 package io.hereabouts.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,13 @@ class WorldIdentityIT {
         assertThat(run("world generate", "world.switch=true").code()).isZero();
 
         assertThat(run("world list").out()).contains("detector");
+        List<String> identities = new ArrayList<>();
+        TopicReader.readAll(
+                cluster.kafka, cluster.topics.rules(), each -> identities.add(new String(each.value(), UTF_8)));
+        assertThat(identities)
+                .as("what a release before 5.0.0 takes for another world model, and prints")
+                .last()
+                .isEqualTo("memory (stored in a format that needs Hereabouts 5.0.0 or newer)");
         assertRefused(run("world generate", postgis), "uses the world model in memory");
     }
 

@@ -280,7 +280,13 @@ public final class EntityStore implements AutoCloseable {
                     visitor.accept(entry.key, state);
                 }
             } catch (UnknownSchemaException e) {
-                LOG.debug("Skipping the state of {}: {}", entry.key, e.getMessage());
+                // This tracker has applied no publication to the state, so it is older than any request to forget.
+                List<ForgetRequest> requests = forgetting.keySet().stream()
+                        .filter(request -> entry.key.startsWith(request.prefix()))
+                        .toList();
+                if (!requests.isEmpty()) {
+                    delete(entry.key, null, requests.stream().anyMatch(ForgetRequest::erasesHistory));
+                }
             }
         }
         return next;

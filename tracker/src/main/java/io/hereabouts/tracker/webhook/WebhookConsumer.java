@@ -12,6 +12,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -201,6 +202,8 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
             Publication event =
                     Framing.decode(Objects.requireNonNullElse(record.value(), new byte[0]), Publication.class);
             return rule.selects(event.getTopic(), ReplayedProperty.isIn(event, settings.names()));
+        } catch (UnknownSchemaException e) {
+            throw e.stop(record);
         } catch (UndecodableException e) {
             return false;
         }

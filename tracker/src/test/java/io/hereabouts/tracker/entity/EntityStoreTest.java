@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.UnknownSchemaException;
+import io.hereabouts.tracker.message.ForgetRequest;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -108,5 +109,9 @@ class EntityStoreTest {
         assertThatThrownBy(() -> store.get("van/7")).isInstanceOf(UnknownSchemaException.class);
         assertThat(scanned).containsOnlyKeys("van/8");
         assertThat(stateStore.get("van/7")).isEqualTo(foreign);
+
+        store.forget(new ForgetRequest("van/", 5, false));
+
+        assertThat(stateStore.get("van/7")).isNull();
     }
 }

@@ -60,7 +60,7 @@ public final class TopicAdmin implements AutoCloseable {
     private static final Duration PROBE_BACKOFF = Duration.ofMillis(50);
 
     /** A {@code max.message.bytes} that suffices for {@code generations}, but that releases before 5.0.0 refuse. */
-    private static final String LOCK_OUT_BYTES = "500000";
+    public static final String LOCK_OUT_BYTES = "500000";
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
 

@@ -106,7 +106,7 @@ public final class EdgeRegistry {
                             ? removal(EdgeId.of(text.substring(2)), offset, appendedAt, value)
                             : lease(EdgeId.of(text), offset, appendedAt, value));
         } catch (IllegalArgumentException | UndecodableException e) {
-            // Hereabouts did not write this record, so no lease or removal depends on it.
+            // The record is invalid, or is a removal or an uptime that only its own release can continue.
             return Optional.empty();
         }
     }

@@ -6,6 +6,7 @@ import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.SchemaSource;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -62,16 +63,25 @@ public final class ProcessRegistration implements SchemaSource, AutoCloseable {
     public static ProcessRegistration start(ReleasesTopic topic, String command) throws InterruptedException {
         topic.announce();
         ProcessRegistration registration = new ProcessRegistration(topic, command);
+        try {
+            // Of an old and a new process that start together, at least one sees the other's records in this order.
+            topic.write(Collections.singletonMap(registration.key, registration.report(false)));
+            topic.checkForWriting();
+        } catch (InterruptedException | RuntimeException e) {
+            registration.close();
+            throw e;
+        }
         SchemaIds.addSource(registration);
+        long seconds = ReleasesLog.HEARTBEAT.toSeconds();
         var _ = registration.timer.scheduleWithFixedDelay(
-                () -> registration.send(registration.report(false)),
-                0,
-                ReleasesLog.HEARTBEAT.toSeconds(),
-                TimeUnit.SECONDS);
+                () -> registration.send(registration.report(false)), seconds, seconds, TimeUnit.SECONDS);
         return registration;
     }
 
-    /** Reads the Kafka topic on the calling thread, which happens once for each release that starts later. */
+    /**
+     * Reads the Kafka topic on the calling thread. That happens once for each release that starts later, and at most
+     * every 10 s for an id that stays unknown.
+     */
     @Override
     public synchronized void lookUp(int id) {
         Long last = missedAt.get(id);

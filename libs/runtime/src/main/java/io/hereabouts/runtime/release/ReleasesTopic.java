@@ -8,6 +8,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.SchemaIds;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -45,10 +46,23 @@ public record ReleasesTopic(KafkaConnection kafka, TopicCatalogue topics) {
      * @throws IllegalStateException if the data needs a newer release
      */
     public void check() {
+        readIfVisible().ifPresent(this::requireUsable);
+    }
+
+    /**
+     * Makes the checks of {@link #announce}, but changes nothing. The Kafka topic may be missing as for {@link #check}.
+     *
+     * @throws IllegalStateException if this release may not write the data
+     */
+    public void checkForWriting() {
+        readIfVisible().ifPresent(this::additionsTo);
+    }
+
+    private Optional<ReleasesLog> readIfVisible() {
         try {
-            requireUsable(read());
+            return Optional.of(read());
         } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
-            // There is no stamp to compare with.
+            return Optional.empty();
         }
     }
 
@@ -59,9 +73,16 @@ public record ReleasesTopic(KafkaConnection kafka, TopicCatalogue topics) {
      *     of this release. Nothing has been changed then.
      */
     public void announce() throws InterruptedException {
-        ReleasesLog log = read();
+        write(additionsTo(read()));
+    }
+
+    private Map<String, @Nullable String> additionsTo(ReleasesLog log) {
         requireUsable(log);
-        Map<String, @Nullable String> additions = log.additions(Release.STAMP, SchemaIds.written(), Instant.now());
+        return log.additions(Release.STAMP, SchemaIds.written(), Instant.now());
+    }
+
+    /** Writes the values by key, and returns when Kafka has stored them. A null value is a tombstone. */
+    void write(Map<String, @Nullable String> additions) throws InterruptedException {
         if (additions.isEmpty()) {
             return;
         }

@@ -70,8 +70,7 @@ public final class OrphanedSessionCleanup {
             }
             sessions.lastWithCursor(client, "")
                     .ifPresent(session -> wills.addAll(session.parts(SessionKey.WILL_PREFIX, Will.class)));
-            sessions.records(client).stream()
-                    .flatMap(claim -> claim.keys().stream())
+            sessions.keys(client)
                     .forEach(key -> tombstones.add(new ProducerRecord<>(topics.sessions(), 0, key.bytes(), null)));
         }
         int published = publish(wills, edge);

@@ -148,7 +148,7 @@ public final class StoredSessions {
      * on. The other methods then describe the session wrongly, so nobody may restore it, or delete any of its records.
      */
     public Optional<UnknownSchemaException> unreadable(String client) {
-        if (unreadable.isEmpty()) {
+        if (unreadable.isEmpty() || client.isEmpty()) {
             return Optional.empty();
         }
         return unreadable.getOrDefault(client, Map.of()).values().stream()
@@ -156,6 +156,17 @@ public final class StoredSessions {
                 .or(() -> claims(client).stream()
                         .flatMap(claim -> unreadableCheckpoint(claim.edge()).stream())
                         .findFirst());
+    }
+
+    /** Returns the keys of all records of a client id. The {@link #unreadable} ones come last. */
+    public List<SessionKey> keys(String client) {
+        Set<SessionKey> unknown = unreadable.getOrDefault(client, Map.of()).keySet();
+        return Stream.concat(
+                        records(client).stream()
+                                .flatMap(claim -> claim.keys().stream())
+                                .filter(key -> !unknown.contains(key)),
+                        unknown.stream())
+                .toList();
     }
 
     /** Returns why only another release can read the last checkpoint of the edge with this id. */

@@ -153,7 +153,12 @@ class SchemaRegistryIT {
                     .get();
         }
         List<String> expected = all.stream()
-                .filter(topic -> !List.of(topics.deadLetters(), topics.feeds(), topics.logEnds(), topics.rules())
+                .filter(topic -> !List.of(
+                                topics.deadLetters(),
+                                topics.feeds(),
+                                topics.logEnds(),
+                                topics.rules(),
+                                topics.releases())
                         .contains(topic.name()))
                 .map(topic -> topic.name() + "-value")
                 .toList();
