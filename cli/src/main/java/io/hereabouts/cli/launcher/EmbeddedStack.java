@@ -104,8 +104,6 @@ public final class EmbeddedStack implements AutoCloseable {
             // The router, the tracker and the resolver join their consumer groups and load their state concurrently.
             Routers router = step("router", () -> services.router(metrics));
             this.tracker = withTracker ? Optional.of(launchTracker(metrics)) : Optional.empty();
-            // The resolver is launched last, because launching a tracker with a large state can take long. If the stack
-            // was stopped for longer than edge.expiry, a resolver would end the sessions of the edge in the meantime.
             Resolver resolver = step("resolver", () -> services.resolver(world, metrics));
             step("resolver", () -> {
                 Services.awaitReady(resolver, START_TIMEOUT);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * {@code edges}, and the edge then does not answer a ping. Each scan writes a probe record, so that the log append time
  * of the topic advances. Only Kafka's timestamps are compared, so the clocks of the hosts do not matter. If Kafka's
  * clock jumps, a live edge is kept because it answers the ping.
+ *
+ * <p>An edge that has already expired when the task starts gets another {@code edge.expiry}. The whole system may have
+ * been stopped, for example for an upgrade, and its edges may start later than its resolvers.
  */
 public final class EdgeExpiry implements TopicFollower.Task {
 
@@ -51,6 +55,11 @@ public final class EdgeExpiry implements TopicFollower.Task {
     private @Nullable EdgeRemoval removal;
 
     private long scannedAt;
+
+    private final long startedAt = System.nanoTime();
+
+    /** The edges that had expired at the first scan; null before that scan. */
+    private @Nullable Set<EdgeId> expiredAtStart;
 
     /**
      * A ping that an edge has not answered yet.
@@ -151,7 +160,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
             remover.resume(edge);
         }
         pings.entrySet().removeIf(ping -> isResolved(ping.getValue(), ping.getKey(), registry));
-        for (EdgeId edge : registry.expired(expiry)) {
+        for (EdgeId edge : due(registry.expired(expiry))) {
             Ping ping = pings.get(edge);
             if (registry.removal(edge) != null) {
                 pings.remove(edge);
@@ -163,6 +172,15 @@ public final class EdgeExpiry implements TopicFollower.Task {
                 remover.begin(edge);
             }
         }
+    }
+
+    /** Returns the expired edges, without those that still get their time after the start of this task. */
+    private List<EdgeId> due(List<EdgeId> expired) {
+        Set<EdgeId> spared = expiredAtStart == null ? Set.copyOf(expired) : expiredAtStart;
+        expiredAtStart = spared;
+        return System.nanoTime() - startedAt >= expiry.toNanos()
+                ? expired
+                : expired.stream().filter(edge -> !spared.contains(edge)).toList();
     }
 
     /**

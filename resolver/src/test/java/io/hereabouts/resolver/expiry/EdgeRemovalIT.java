@@ -24,12 +24,14 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.testkit.kafka.TestKafka;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -136,6 +138,41 @@ class EdgeRemovalIT {
         removal.resume(edge);
 
         assertRemoved();
+    }
+
+    @Test
+    void shouldKeepAllThatASessionOfAnotherReleaseNeeds() throws Exception {
+        SessionKey subscription = new SessionKey("of-" + edge, edge.value(), SessionKey.SUBSCRIPTION_PREFIX + "t");
+        put(
+                subscription,
+                ByteBuffer.allocate(Framing.HEADER_BYTES)
+                        .putInt(1, SchemaIds.BASE + 999)
+                        .array());
+        heartbeat(EXPIRY);
+        List<Object> before = leftovers();
+
+        removal.begin(edge);
+        removal.resume(edge);
+
+        assertThat(leftovers()).isNotEmpty().isEqualTo(before);
+        assertThat(phase()).isEqualTo(RemovalPhase.WAITING);
+        assertThat(hasTopic()).isTrue();
+    }
+
+    @Test
+    void shouldGiveAnEdgeTimeToStartAfterTheWholeSystemWasStopped() throws Exception {
+        Duration expiry = Duration.ofSeconds(3);
+        heartbeat(EXPIRY);
+        long from = end(TOPICS.edges());
+        long startedAt = System.currentTimeMillis();
+
+        try (var _ = EdgeExpiry.start(CONNECTION, TOPICS, config.group(), expiry, meters, () -> true)) {
+            await().untilAsserted(() -> assertThat(records(TOPICS.edges(), from))
+                    .filteredOn(record -> Arrays.equals(record.key(), Keys.leasePing(edge)))
+                    .first()
+                    .satisfies(ping ->
+                            assertThat(ping.timestamp()).isGreaterThanOrEqualTo(startedAt + expiry.toMillis())));
+        }
     }
 
     @Test

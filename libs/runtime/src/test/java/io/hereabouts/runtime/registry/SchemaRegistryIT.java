@@ -186,6 +186,7 @@ class SchemaRegistryIT {
                         SchemaIds.RELAYED_PUBLICATION,
                         SchemaIds.FIELD_REPORT,
                         SchemaIds.MEMBERS,
+                        SchemaIds.SCHEMA_TEXT,
                         SchemaIds.ENVELOPE);
     }
 
