@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * A Kafka topic that belongs to the user and not to Hereabouts. A sink writes to it, or a source reads from it.
  *
  * @param create whether to create the Kafka topic if it is missing. It then gets the same number of partitions and the
- *     same replication factor and durability as the Kafka topics of Hereabouts, or in another cluster that cluster's default factor.
+ *     same replication factor and durability as the Kafka topics of Hereabouts, or in another cluster that cluster's
+ *     default factor.
  * @param cluster the cluster of the Kafka topic, or null for the cluster of Hereabouts
  */
 public record UserTopic(

@@ -42,7 +42,8 @@ public record WorldIdentity(String value) {
     /**
      * Compares this identity with that of the system, and changes nothing.
      *
-     * @return false if this identity is not stored with its stamp yet, or if {@code world.switch} permits the difference
+     * @return false if this identity is not stored with its stamp yet, or if {@code world.switch} permits the
+     *     difference
      * @throws IllegalStateException if the system uses another world model
      */
     public boolean check(Wiring wiring) {

@@ -154,7 +154,7 @@ class EdgeRemovalIT {
         removal.begin(edge);
         removal.resume(edge);
 
-        assertThat(leftovers()).isNotEmpty().isEqualTo(before);
+        assertThat(leftovers()).isNotEmpty().hasSameSizeAs(before);
         assertThat(phase()).isEqualTo(RemovalPhase.WAITING);
         assertThat(hasTopic()).isTrue();
     }

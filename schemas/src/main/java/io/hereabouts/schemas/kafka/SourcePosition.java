@@ -18,8 +18,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 public record SourcePosition(int generation, int partition, long offset) {
 
     /**
-     * The {@link #partition} of a record in {@code retained} that lacks the header {@code partition}. Its publication is
-     * in the partition of {@code publications} to which {@link RetainedKey#entity} hashes.
+     * The {@link #partition} of a record in {@code retained} that lacks the header {@code partition}. Its publication
+     * is in the partition of {@code publications} to which {@link RetainedKey#entity} hashes.
      */
     public static final int PARTITION_OF_KEY = -1;
 

@@ -233,7 +233,7 @@ public record TopicCatalogue(
         return prefix + "generations";
     }
 
-    /** Returns the name of the Kafka topic with the schemas and the stamp of each release, and the running processes. */
+    /** Returns the name of the Kafka topic with each release's schemas and stamp, and the running processes. */
     public String releases() {
         return prefix + "releases";
     }

@@ -154,7 +154,7 @@ public final class SchemaIds {
 
     private SchemaIds() {}
 
-    /** Returns an unmodifiable snapshot, by id, of every schema that this process reads: current, retired or learned. */
+    /** Returns an unmodifiable snapshot, by id, of the schemas that this process reads: current, retired or learned. */
     public static SortedMap<Integer, Schema> all() {
         return TABLE.all();
     }

@@ -20,7 +20,7 @@ public final class DirectoryStamp {
     private DirectoryStamp() {}
 
     /**
-     * Checks that this program may use a directory, which may be missing. Call it before anything changes the directory.
+     * Checks that this program may use a directory, which may be missing. Call it before anything is changed there.
      *
      * @throws IllegalStateException if the directory needs a newer release
      */

@@ -23,7 +23,7 @@ final class Transactions implements AutoCloseable {
     private static final int CONFLICT_ATTEMPTS = 5;
     private static final Duration NETWORK_SLACK = Duration.ofSeconds(3);
 
-    /** Begins the description of a migration that stamps the database, as {@code V7__needs_hereabouts_6.0.0.sql} would. */
+    /** Begins the description of a migration that stamps the database, such as {@code V7__needs_hereabouts_6.0.0}. */
     private static final String STAMP = "needs hereabouts ";
 
     private final PostgisConnection target;
