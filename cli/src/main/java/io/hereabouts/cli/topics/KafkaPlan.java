@@ -138,7 +138,10 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                         topic.partitions(),
                         catalogue.replicationFactor(),
                         topic.required(),
-                        catalogue.durability(catalogue.replicationFactor()),
+                        // With two replicas, only the owner of Kafka can choose between safety and availability.
+                        catalogue.replicationFactor() == 2
+                                ? Map.of()
+                                : catalogue.durability(catalogue.replicationFactor()),
                         tuningOf(topic, catalogue)))
                 .toList();
     }
@@ -165,7 +168,8 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         for (Topic topic : topics) {
             lines.add("kafka-topics.sh \"$@\" --create --if-not-exists --topic " + topic.name() + " --partitions "
                     + topic.partitions() + " --replication-factor " + topic.replication()
-                    + join(topic.required().entrySet(), " --config "));
+                    + join(topic.required().entrySet(), " --config ")
+                    + (topic.replication() > 1 ? join(topic.durability().entrySet(), " --config ") : ""));
         }
         for (Acl acl : acls) {
             lines.addAll(List.of("", "# " + acl.purpose()));
@@ -174,11 +178,13 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                     + join(acl.operations(), " --operation ") + " --" + acl.resource() + name
                     + " --resource-pattern-type " + acl.pattern());
         }
-        lines.addAll(List.of("", "# Without these settings, the power cut of a broker can lose acknowledged data."));
         if (topics.getFirst().replication() == 1) {
-            lines.add("# Offsets and transactions also need log.flush.interval.messages=1 on the broker.");
+            lines.addAll(List.of(
+                    "",
+                    "# Without these settings, the power cut of a broker can lose acknowledged data.",
+                    "# Offsets and transactions also need log.flush.interval.messages=1 on the broker."));
+            topics.forEach(topic -> alter(topic, topic.durability()).ifPresent(lines::add));
         }
-        topics.forEach(topic -> alter(topic, topic.durability()).ifPresent(lines::add));
         lines.addAll(List.of("", "# Optional tuning of segments and compaction. Your topic policy may refuse it."));
         topics.forEach(topic -> alter(topic, topic.tuning()).ifPresent(lines::add));
         return lines;

@@ -42,11 +42,18 @@ final class RouterProcesses implements AutoCloseable {
         this.topics = topics;
         this.admin = Admin.create(kafka.base("perf-admin"));
         this.settings = Map.of(
-                "kafka.bootstrap-servers", kafka.bootstrapServers(),
-                "topics.prefix", topics.prefix(),
-                "topics.replication", "1",
-                "router.threads", "1",
-                "http.port", "0");
+                "kafka.bootstrap-servers",
+                kafka.bootstrapServers(),
+                "topics.prefix",
+                topics.prefix(),
+                "topics.replication",
+                "1",
+                "topics.sync",
+                String.valueOf(topics.sync()),
+                "router.threads",
+                "1",
+                "http.port",
+                "0");
     }
 
     int partitions() {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * of the topic advances. Only Kafka's timestamps are compared, so the clocks of the hosts do not matter. If Kafka's
  * clock jumps, a live edge is kept because it answers the ping.
  *
- * <p>An edge that has already expired when the task starts gets another {@code edge.expiry}. The whole system may have
- * been stopped, for example for an upgrade, and its edges may start later than its resolvers.
+ * <p>An edge that has been silent since the task started gets a full {@code edge.expiry} from that start. The whole
+ * system may have been stopped, for example for an upgrade, and its edges may start later than its resolvers.
  */
 public final class EdgeExpiry implements TopicFollower.Task {
 
@@ -58,8 +57,8 @@ public final class EdgeExpiry implements TopicFollower.Task {
 
     private final long startedAt = System.nanoTime();
 
-    /** The edges that had expired at the first scan; null before that scan. */
-    private @Nullable Set<EdgeId> expiredAtStart;
+    /** The end offset of {@code edges} when this task first read it; -1 before that. */
+    private long endAtStart = -1;
 
     /**
      * A ping that an edge has not answered yet.
@@ -122,6 +121,9 @@ public final class EdgeExpiry implements TopicFollower.Task {
     public void poll() throws InterruptedException {
         if (removal == null) {
             log.readToEnd();
+            if (endAtStart < 0) {
+                endAtStart = log.registry().end();
+            }
             scannedAt = System.nanoTime();
             removal = newRemoval.get();
         }
@@ -160,7 +162,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
             remover.resume(edge);
         }
         pings.entrySet().removeIf(ping -> isResolved(ping.getValue(), ping.getKey(), registry));
-        for (EdgeId edge : due(registry.expired(expiry))) {
+        for (EdgeId edge : due(registry)) {
             Ping ping = pings.get(edge);
             if (registry.removal(edge) != null) {
                 pings.remove(edge);
@@ -175,12 +177,11 @@ public final class EdgeExpiry implements TopicFollower.Task {
     }
 
     /** Returns the expired edges, without those that still get their time after the start of this task. */
-    private List<EdgeId> due(List<EdgeId> expired) {
-        Set<EdgeId> spared = expiredAtStart == null ? Set.copyOf(expired) : expiredAtStart;
-        expiredAtStart = spared;
-        return System.nanoTime() - startedAt >= expiry.toNanos()
-                ? expired
-                : expired.stream().filter(edge -> !spared.contains(edge)).toList();
+    private List<EdgeId> due(EdgeRegistry registry) {
+        long minOffset = System.nanoTime() - startedAt >= expiry.toNanos() ? 0 : endAtStart;
+        return registry.expired(expiry).stream()
+                .filter(edge -> !(registry.lease(edge) instanceof Lease lease && lease.offset() < minOffset))
+                .toList();
     }
 
     /**

@@ -250,8 +250,17 @@ final class EdgeRemoval implements AutoCloseable {
                 var batch = new HashSet<>(clients.subList(from, Math.min(clients.size(), from + SESSIONS_PER_BATCH)));
                 StoredSessions sessions = StoredSessions.read(kafka, topics, batch::contains);
                 meters.counter("hereabouts.resolver.wills").increment(cleanup.cleanUp(edge, sessions));
-                isKept |= batch.stream()
-                        .anyMatch(client -> sessions.unreadable(client).isPresent());
+                List<String> kept = batch.stream()
+                        .filter(client -> sessions.unreadable(client).isPresent())
+                        .toList();
+                if (!kept.isEmpty()) {
+                    isKept = true;
+                    LOG.warn(
+                            "Edge {} is not removed while a session that may need it has an unknown schema, such as"
+                                    + " that of {}; 'hereabouts clients disconnect ID --end-session' gives it up",
+                            edge,
+                            kept.getFirst());
+                }
             }
             if (isKept) {
                 neededAt.put(edge, System.nanoTime());

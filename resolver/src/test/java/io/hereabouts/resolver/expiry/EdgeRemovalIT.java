@@ -52,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the removal of an expired edge step by step, while the edge or another resolver acts between two steps. */
 class EdgeRemovalIT {
@@ -159,10 +161,11 @@ class EdgeRemovalIT {
         assertThat(hasTopic()).isTrue();
     }
 
-    @Test
-    void shouldGiveAnEdgeTimeToStartAfterTheWholeSystemWasStopped() throws Exception {
-        Duration expiry = Duration.ofSeconds(3);
-        heartbeat(EXPIRY);
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3_600})
+    void shouldGiveAnEdgeTimeToStartAfterTheWholeSystemWasStopped(int stoppedSeconds) throws Exception {
+        Duration expiry = Duration.ofSeconds(4);
+        heartbeat(Duration.ofSeconds(stoppedSeconds));
         long from = end(TOPICS.edges());
         long startedAt = System.currentTimeMillis();
 

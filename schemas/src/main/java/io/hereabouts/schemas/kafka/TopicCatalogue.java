@@ -342,6 +342,17 @@ public record TopicCatalogue(
     }
 
     /**
+     * Returns whether this system uses a Kafka topic, in any generation. Unlike {@link #reserves}, this excludes the
+     * topics of other applications and systems that share the prefix.
+     */
+    public boolean owns(String topic) {
+        String ofAnyGeneration = "(publications|filters)(\\.g\\d+)?|tracker(\\.g\\d+|-aggregates)?-[a-z]+-changelog";
+        return edgeOf(topic).isPresent()
+                || (topic.startsWith(prefix) && topic.substring(prefix.length()).matches(ofAnyGeneration))
+                || fixed().stream().map(TopicSpec::name).anyMatch(topic::equals);
+    }
+
+    /**
      * Returns the Kafka topics that must exist before any service starts, in the order in which commands list them. The
      * topics for deliveries and the trackers' changelog are not included, because the process that needs one of these
      * creates it if it is missing.
@@ -413,7 +424,7 @@ public record TopicCatalogue(
                 generationsTopic(),
                 // Heartbeats fill this topic, and each process and command reads all of it.
                 new TopicSpec(releases(), 1, compact(Map.of(TopicConfig.SEGMENT_MS_CONFIG, "600000"))),
-                // Kafka flushes each write to disk, so that it survives a power cut that the other topics do not.
+                // Kafka syncs each write to disk, so that it survives a power cut even if other topics lose data.
                 new TopicSpec(
                         logEnds(),
                         1,

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The clock of the processes starts {@link #DOWNTIME} after the sample was written, so a sample never expires.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "libfaketime is loaded with LD_PRELOAD")
 class UpgradeIT {
 
     /** Longer than {@code edge.expiry} and {@link SampleWriter#WILL_DELAY}, but shorter than any retention. */

@@ -66,7 +66,8 @@ public final class DurableTopics {
      * Without {@link TopicCatalogue#sync}, it stops the syncing of our own Kafka topics, but not that of the internal
      * ones, on which other applications may rely. Kafka topics that the ACLs hide are skipped. Thread-safe.
      *
-     * @param warnings receives a line for each reason for which Kafka refuses a change, such as an ACL or a policy
+     * @param warnings receives a line for each reason for which Kafka refuses a change, such as an ACL or a policy,
+     *     and one if the internal topics of a single broker are hidden
      * @throws ExecutionException if Kafka does not answer
      */
     public static void apply(KafkaConnection kafka, TopicCatalogue catalogue, Consumer<String> warnings)
@@ -79,6 +80,40 @@ public final class DurableTopics {
         }
     }
 
+    /**
+     * Returns the settings for a new Kafka topic. Its {@code min.insync.replicas} is never lower than that of the
+     * existing Kafka topics, or in a new system than that of the brokers. An existing system with two replicas keeps
+     * the value 1, with which it tolerates a failed broker.
+     */
+    static Map<String, String> ofNewTopic(Admin admin, TopicCatalogue catalogue, int replicas)
+            throws InterruptedException, ExecutionException {
+        if (replicas == 1) {
+            return catalogue.durability(replicas);
+        }
+        Optional<Integer> chosen = minIsrOf(admin, resource(catalogue.generations()));
+        if (replicas == 2 && chosen.equals(Optional.of(1))) {
+            return Map.of(MIN_ISR, "1");
+        }
+        if (chosen.isEmpty()) {
+            String broker =
+                    admin.describeCluster().nodes().get().iterator().next().idString();
+            chosen = minIsrOf(admin, new ConfigResource(ConfigResource.Type.BROKER, broker));
+        }
+        return chosen.filter(value -> value > 2 && value <= replicas)
+                .map(value -> Map.of(MIN_ISR, value.toString()))
+                .orElse(catalogue.durability(replicas));
+    }
+
+    private static Optional<Integer> minIsrOf(Admin admin, ConfigResource resource)
+            throws InterruptedException, ExecutionException {
+        KafkaFuture<Config> answer =
+                requireNonNull(admin.describeConfigs(List.of(resource)).values().get(resource));
+        return visible(answer)
+                .map(config -> config.get(MIN_ISR))
+                .map(ConfigEntry::value)
+                .map(Integer::valueOf);
+    }
+
     /** Returns the lowest number of replicas that a partition of the Kafka topic has. */
     static int replicasOf(TopicDescription topic) {
         return topic.partitions().stream()
@@ -89,8 +124,7 @@ public final class DurableTopics {
 
     private Map<String, Integer> replicasByTopic() throws InterruptedException, ExecutionException {
         Set<String> names = new TreeSet<>(admin.listTopics().names().get());
-        // Without a prefix, the changelogs are not among the reserved names.
-        names.removeIf(name -> !catalogue.reserves(name) && !name.startsWith(catalogue.trackerGroup()));
+        names.removeIf(name -> !catalogue.owns(name));
         names.addAll(INTERNAL);
         Map<String, Integer> replicas = describe(names);
         if (catalogue.sync() && replicas.containsValue(1) && !replicas.keySet().containsAll(INTERNAL)) {
@@ -131,10 +165,20 @@ public final class DurableTopics {
                         replicas.keySet().stream().map(DurableTopics::resource).toList())
                 .values();
         Map<String, AlterConfigOp> changes = new TreeMap<>();
+        List<String> hidden = new ArrayList<>(INTERNAL);
         for (Map.Entry<String, Integer> topic : replicas.entrySet()) {
-            visible(requireNonNull(configs.get(resource(topic.getKey()))))
-                    .flatMap(config -> change(topic.getKey(), topic.getValue(), config))
-                    .ifPresent(change -> changes.put(topic.getKey(), change));
+            Optional<Config> config = visible(requireNonNull(configs.get(resource(topic.getKey()))));
+            if (config.isPresent()) {
+                hidden.remove(topic.getKey());
+                change(topic.getKey(), topic.getValue(), config.get())
+                        .ifPresent(change -> changes.put(topic.getKey(), change));
+            }
+        }
+        if (!hidden.isEmpty() && catalogue.sync() && replicas.containsValue(1)) {
+            topicsByWarning.put(
+                    "cannot check flush.messages, without which a power cut can undo an import; allow Describe and"
+                            + " DescribeConfigs, and set log.flush.interval.messages=1 on the broker",
+                    hidden);
         }
         return changes;
     }

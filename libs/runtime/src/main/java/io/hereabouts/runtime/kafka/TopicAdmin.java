@@ -113,9 +113,9 @@ public final class TopicAdmin implements AutoCloseable {
      */
     public List<String> create(Collection<TopicSpec> topics) throws InterruptedException, ExecutionException {
         short replication = replicationOfNewTopics(admin, catalogue);
-        List<TopicSpec> durable = topics.stream()
-                .map(topic -> topic.plus(catalogue.durability(replication)))
-                .toList();
+        Map<String, String> durability = DurableTopics.ofNewTopic(admin, catalogue, replication);
+        List<TopicSpec> durable =
+                topics.stream().map(topic -> topic.plus(durability)).toList();
         List<String> created = new TopicCreation(admin, replication, warnings).run(durable);
         List<TopicPartition> toProbe = new ArrayList<>();
         for (TopicSpec topic : topics) {

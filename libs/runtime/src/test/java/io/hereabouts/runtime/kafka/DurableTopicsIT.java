@@ -26,19 +26,24 @@ class DurableTopicsIT {
             TopicCatalogue topics = new TopicCatalogue("ours.", 1, (short) 1, Duration.ofDays(1));
             List<String> ours = List.of("ours.deliveries.old", topics.generations());
             create(admin, topic("ours.deliveries.old", 1), topic(topics.logEnds(), 1), topic("theirs", 1));
+            create(admin, topic("ours.events-of-a-shop", 1), topic("ours.test.state", 1));
             try (TopicAdmin creator = new TopicAdmin(kafka, topics)) {
                 creator.create(List.of(topics.generationsTopic()));
             }
             assertSetting(admin, List.of(topics.generations()), "flush.messages", "1");
             assertThat(TopicAdmin.defaultReplication(admin, topics)).isEqualTo((short) 1);
             assertThat(Durability.warnings(kafka, topics))
-                    .anyMatch(line -> line.startsWith("ours.deliveries.old, ours.log-ends: flush.messages is not 1"));
+                    .anyMatch(line ->
+                            line.startsWith("ours.deliveries.old, ") && line.contains(": flush.messages is not 1"));
 
             DurableTopics.apply(kafka, topics, warning -> fail(warning));
 
             assertSetting(admin, ours, "flush.messages", "1");
             assertSetting(admin, DurableTopics.INTERNAL, "flush.messages", "1");
+            List<String> sharingThePrefix = List.of("ours.events-of-a-shop", "ours.test.state");
+            assertSetting(admin, sharingThePrefix, "flush.messages", NEVER);
             assertSetting(admin, List.of("theirs"), "flush.messages", NEVER);
+            admin.deleteTopics(sharingThePrefix).all().get();
             await().untilAsserted(() -> assertThat(Durability.warnings(kafka, topics))
                     .singleElement()
                     .asString()
@@ -59,13 +64,17 @@ class DurableTopicsIT {
             KafkaConnection kafka = KafkaConnection.to(cluster.bootstrapServers());
             TopicCatalogue fresh = new TopicCatalogue("new.", 1, (short) 3, Duration.ofDays(1));
             TopicCatalogue old = new TopicCatalogue("old.", 1, (short) 1, Duration.ofDays(1));
+            TopicCatalogue strict = new TopicCatalogue("strict.", 1, (short) 3, Duration.ofDays(1));
             create(
                     admin,
                     topic(old.generations(), 2),
-                    topic("old.inherited", 3),
-                    topic("old.chosen", 3).configs(Map.of("min.insync.replicas", "1")));
-            try (TopicAdmin creator = new TopicAdmin(kafka, fresh)) {
-                creator.create(List.of(fresh.trackerChangelog()));
+                    topic("old.publications.g2", 3),
+                    topic("old.state", 3).configs(Map.of("min.insync.replicas", "1")),
+                    topic(strict.generations(), 3).configs(Map.of("min.insync.replicas", "3")));
+            for (TopicCatalogue system : List.of(fresh, old, strict)) {
+                try (TopicAdmin creator = new TopicAdmin(kafka, system)) {
+                    creator.create(List.of(system.trackerChangelog()));
+                }
             }
             List<String> warnings = new ArrayList<>();
 
@@ -73,9 +82,11 @@ class DurableTopicsIT {
 
             assertThat(warnings).isEmpty();
             String changelog = fresh.trackerChangelog().name();
-            assertSetting(admin, List.of(changelog, "old.inherited"), "min.insync.replicas", "2");
-            assertSetting(admin, List.of(changelog, "old.inherited"), "flush.messages", NEVER);
-            assertSetting(admin, List.of(old.generations(), "old.chosen"), "min.insync.replicas", "1");
+            assertSetting(admin, List.of(changelog, "old.publications.g2"), "min.insync.replicas", "2");
+            assertSetting(admin, List.of(changelog, "old.publications.g2"), "flush.messages", NEVER);
+            assertSetting(admin, List.of(old.generations(), "old.state"), "min.insync.replicas", "1");
+            assertSetting(admin, List.of(old.trackerChangelog().name()), "min.insync.replicas", "1");
+            assertSetting(admin, List.of(strict.trackerChangelog().name()), "min.insync.replicas", "3");
             assertThat(TopicAdmin.defaultReplication(admin, old)).isEqualTo((short) 2);
 
             cluster.stopBroker(2);

@@ -72,7 +72,12 @@ public final class SimulatedDisk {
         Map<String, Long> synced = new HashMap<>();
         for (String line : Files.readAllLines(log)) {
             String[] inodeAndSize = line.split(" ", 2);
-            synced.merge(inodeAndSize[0], Long.parseLong(inodeAndSize[1]), Math::max);
+            long size = Long.parseLong(inodeAndSize[1]);
+            if (size < 0) {
+                synced.remove(inodeAndSize[0]);
+            } else {
+                synced.merge(inodeAndSize[0], size, Math::max);
+            }
         }
         StringBuilder survivors = new StringBuilder();
         for (Path file : filesBelow(data)) {

@@ -1,11 +1,13 @@
 // The library that SimulatedDisk preloads into a process. It delays each sync by SIMULATED_DISK_MICROS, and then
 // appends a line with the inode and the synced size of the file to SIMULATED_DISK_LOG, if that variable is set.
+// The size -1 says that the file was deleted, after which a new file may get its inode.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -60,4 +62,23 @@ int close(int fd) {
     int flags = log_path ? fcntl(fd, F_GETFL) : -1;
     if (flags >= 0 && (flags & O_DSYNC) && fstat(fd, &file) == 0) note(&file);
     return syscall(SYS_close, fd);
+}
+
+static void note_deletion(const char *path) {
+    struct stat file;
+    if (lstat(path, &file) == 0 && file.st_nlink == 1) {
+        file.st_size = -1;
+        note(&file);
+    }
+}
+
+int unlink(const char *path) {
+    note_deletion(path);
+    return syscall(SYS_unlinkat, AT_FDCWD, path, 0);
+}
+
+int rename(const char *from, const char *to) {
+    struct stat source;
+    if (strcmp(from, to) != 0 && lstat(from, &source) == 0) note_deletion(to);
+    return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
