@@ -87,7 +87,7 @@ final class SchemasCheck {
                 }
             }
         }
-        return "another release has written records with the schema ids " + ids
+        return "another release or program has written records with the schema ids " + ids
                 + ", which are kept but cannot be read: " + String.join(", ", findings) + ADVICE;
     }
 

@@ -31,7 +31,8 @@ public record WorldIdentity(String value) {
      * Follows the identity in Kafka. Releases before 5.0.0 read no stamp, but they take this for another world model,
      * refuse to start, and print the text.
      */
-    private static final String STAMP = " (stored in a format that needs Hereabouts 5.0.0 or newer)";
+    private static final String STAMP =
+            " (stored in a format that needs Hereabouts 5.0.0 or newer: start that release, and do not set world.switch)";
 
     public static WorldIdentity of(WorldModel world) throws WorldUnavailableException {
         return world instanceof PostgisWorld postgis

@@ -56,7 +56,8 @@ class WorldIdentityIT {
         assertThat(identities)
                 .as("what a release before 5.0.0 takes for another world model, and prints")
                 .last()
-                .isEqualTo("memory (stored in a format that needs Hereabouts 5.0.0 or newer)");
+                .isEqualTo("memory (stored in a format that needs Hereabouts 5.0.0 or newer:"
+                        + " start that release, and do not set world.switch)");
         assertRefused(run("world generate", postgis), "uses the world model in memory");
     }
 
