@@ -117,7 +117,7 @@ class RestrictedKafkaIT {
                 .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
                 .doesNotContain("not checked");
         assertThat(succeed("doctor -p " + stack.mqttPort()))
-                .containsPattern("ok +topics +19 exist")
+                .containsPattern("ok +topics +20 exist")
                 .doesNotContain("allow Describe on the cluster");
     }
 
