@@ -22,6 +22,6 @@ describe('the AsyncAPI document', () => {
     });
 
     it('should have the version of the project', () => {
-        assert.equal(document.info.version, read('pom.xml').match(/<version>([\d.]+)/)[1]);
+        assert.equal(document.info.version, read('pom.xml').match(/<version>([^<]+)/)[1]);
     });
 });
