@@ -61,7 +61,7 @@ public record UserTopic(
             create(
                     admin,
                     new NewTopic(name, Optional.of(topics.partitions()), replication),
-                    replication.map(topics::durability).orElse(Map.of()));
+                    durability(admin, replication, topics));
             LOG.warn(
                     "{} did not exist; created it with {} {}",
                     this,
@@ -74,6 +74,15 @@ public record UserTopic(
             }
             throw unusable(e);
         }
+    }
+
+    /** @param replication empty for the cluster's default, which is known only if the cluster has one broker */
+    private static Map<String, String> durability(Admin admin, Optional<Short> replication, TopicCatalogue topics)
+            throws InterruptedException, ExecutionException {
+        if (replication.isPresent()) {
+            return topics.durability(replication.get());
+        }
+        return admin.describeCluster().nodes().get().size() == 1 ? topics.durability(1) : Map.of();
     }
 
     private void create(Admin admin, NewTopic topic, Map<String, String> durability)

@@ -2,6 +2,7 @@ package io.hereabouts.connectors.sink;
 
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.UserTopic;
+import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Causes;
@@ -50,7 +51,8 @@ final class TargetTopic {
     }
 
     /**
-     * Checks the user's Kafka topic, creates it if the user has asked for that, and reads its configuration.
+     * Checks the user's Kafka topic, creates it if the user has asked for that, and reads its configuration. If the
+     * topic has one replica, Kafka must sync its writes, because the sink acknowledges what Kafka has acknowledged.
      *
      * @throws ConnectorException if the Kafka topic is missing and must not be created, or if a running source reads
      *     it, which would create a loop
@@ -63,6 +65,7 @@ final class TargetTopic {
                 refuseLoop(admin, topics, topic.name());
             }
             boolean created = topic.require(kafka, topics);
+            DurableTopics.syncUserTopic(admin, topics, topic.name(), LOG::warn);
             return new TargetTopic(topic.name(), created ? Map.of() : settings(admin, topic.name()));
         } catch (ExecutionException e) {
             throw topic.unusable(e);

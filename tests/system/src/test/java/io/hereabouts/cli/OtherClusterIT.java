@@ -112,7 +112,8 @@ class OtherClusterIT {
         assertThat(nameless.awaitExit(TIMEOUT)).isNotZero();
         awaitOutput("with --cluster, name the sink's session with --id", nameless);
         source.awaitReady();
-        assertThat(sink.awaitReady().output()).contains("acks is ignored", "session sink-copies-");
+        assertThat(sink.awaitReady().output())
+                .contains("acks is ignored", "session sink-copies-", "copies: Kafka refuses flush.messages=1");
 
         Instant now = Instant.now();
         List<String> direct =

@@ -75,9 +75,33 @@ public final class DurableTopics {
         try (Admin admin = Admin.create(kafka.base("hereabouts-topics"))) {
             DurableTopics topics = new DurableTopics(admin, catalogue);
             topics.alter(topics.changes(topics.replicasByTopic()));
-            topics.topicsByWarning.forEach(
-                    (warning, names) -> warnings.accept(String.join(", ", names) + ": " + warning));
+            topics.report(warnings);
         }
+    }
+
+    /**
+     * Makes Kafka sync each write to a Kafka topic of the user's, if it has one replica and {@link TopicCatalogue#sync}
+     * is on. The setting is never removed again, because the user may rely on it. Thread-safe.
+     *
+     * @param admin a client of the cluster that has the Kafka topic
+     * @param warnings receives a line if Kafka refuses the change
+     * @throws ExecutionException if Kafka does not answer
+     */
+    public static void syncUserTopic(Admin admin, TopicCatalogue catalogue, String topic, Consumer<String> warnings)
+            throws InterruptedException, ExecutionException {
+        DurableTopics topics = new DurableTopics(admin, catalogue);
+        if (catalogue.sync()
+                && topics.describe(Set.of(topic)).containsValue(1)
+                && configOf(admin, resource(topic))
+                        .filter(config -> isOne(config, FLUSH))
+                        .isEmpty()) {
+            topics.alter(Map.of(topic, set(FLUSH, "1")));
+            topics.report(warnings);
+        }
+    }
+
+    private void report(Consumer<String> warnings) {
+        topicsByWarning.forEach((warning, names) -> warnings.accept(String.join(", ", names) + ": " + warning));
     }
 
     /**
@@ -106,12 +130,16 @@ public final class DurableTopics {
 
     private static Optional<Integer> minIsrOf(Admin admin, ConfigResource resource)
             throws InterruptedException, ExecutionException {
-        KafkaFuture<Config> answer =
-                requireNonNull(admin.describeConfigs(List.of(resource)).values().get(resource));
-        return visible(answer)
+        return configOf(admin, resource)
                 .map(config -> config.get(MIN_ISR))
                 .map(ConfigEntry::value)
                 .map(Integer::valueOf);
+    }
+
+    private static Optional<Config> configOf(Admin admin, ConfigResource resource)
+            throws InterruptedException, ExecutionException {
+        return visible(
+                requireNonNull(admin.describeConfigs(List.of(resource)).values().get(resource)));
     }
 
     /** Returns the lowest number of replicas that a partition of the Kafka topic has. */
@@ -218,7 +246,9 @@ public final class DurableTopics {
                 topicsByWarning
                         .computeIfAbsent(
                                 "Kafka refuses " + text + ": " + cause.getMessage()
-                                        + "; 'hereabouts topics check' tells you the risk",
+                                        + (setting.value().isEmpty()
+                                                ? ""
+                                                : "; without it, a power cut can lose acknowledged data"),
                                 first -> new ArrayList<>())
                         .add(change.getKey());
             }

@@ -49,8 +49,11 @@ class DurableTopicsIT {
                     .asString()
                     .startsWith("Kafka has one broker"));
 
+            DurableTopics.syncUserTopic(admin, topics, "theirs", warning -> fail(warning));
+            DurableTopics.syncUserTopic(admin, topics.withSync(false), "theirs", warning -> fail(warning));
             DurableTopics.apply(kafka, topics.withSync(false), warning -> fail(warning));
 
+            assertSetting(admin, List.of("theirs"), "flush.messages", "1");
             assertSetting(admin, ours, "flush.messages", NEVER);
             assertSetting(admin, DurableTopics.INTERNAL, "flush.messages", "1");
             assertSetting(admin, List.of(topics.logEnds()), "flush.messages", "1");
