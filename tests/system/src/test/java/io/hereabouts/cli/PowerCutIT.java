@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -76,7 +75,6 @@ class PowerCutIT {
 
     /** This proves that the simulated disk loses data, and that the setting changes the existing Kafka topics. */
     @Test
-    @Tag("slow")
     void shouldLoseAcknowledgedMessagesOnceSyncIsTurnedOff() throws Exception {
         Jvm up = Launcher.up(data).environment(disk.environment());
         try (ChildProcess syncing = up.start().awaitReady()) {
