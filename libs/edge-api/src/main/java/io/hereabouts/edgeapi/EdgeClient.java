@@ -48,11 +48,11 @@ public record EdgeClient(@Nullable EdgeId id, String address, boolean isSilent) 
         }
 
         /**
-         * Returns whether the HTTP status means that the request or its credentials are invalid. Every other edge would
-         * then refuse the request too.
+         * Returns whether the HTTP status means that the request, its credentials or its session are unusable. Every
+         * other edge would then refuse the request too.
          */
         boolean isRefusal() {
-            return Set.of(400, 401, 403, 429).contains(status);
+            return Set.of(400, 401, 403, 409, 429).contains(status);
         }
 
         void requireOk() {

@@ -115,7 +115,8 @@ public final class Edges {
     /**
      * Returns a client that addresses only the edge with the session of this MQTT client.
      *
-     * @throws HttpStatusException 404 if no edge has the session, or 502 if an unreachable edge might have it
+     * @throws HttpStatusException 404 if no edge has the session, 409 if only another release can read it, or 502 if
+     *     an unreachable edge might have it
      */
     public Edges of(String client) {
         return new Edges(List.of(find(client, Map.of()).edge()), authorization);
@@ -146,7 +147,7 @@ public final class Edges {
         } catch (HttpStatusException e) {
             // No edge lists a session that only another release can read, but each can delete it.
             Map<String, String> query = Map.of("id", client);
-            if (e.status() != 404
+            if (e.status() != 409
                     || edges.stream()
                             .noneMatch(edge -> edge.send("DELETE", "/clients", query, authorization)
                                     .join()

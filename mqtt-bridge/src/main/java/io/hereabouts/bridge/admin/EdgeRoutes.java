@@ -266,6 +266,11 @@ public final class EdgeRoutes {
     }
 
     private HttpStatusException unknown(String client) {
-        return new HttpStatusException(404, "edge " + id + " has no session of client '" + client + "'");
+        return Futures.await(sessions.unreadable(client), TIMEOUT, "look up a client")
+                .map(cause -> new HttpStatusException(
+                        409,
+                        "the session of client '" + client + "' is kept, but cannot be read: " + cause.getMessage()))
+                .orElseGet(() ->
+                        new HttpStatusException(404, "edge " + id + " has no session of client '" + client + "'"));
     }
 }

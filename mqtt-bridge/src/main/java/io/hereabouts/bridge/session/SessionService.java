@@ -8,6 +8,7 @@ import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.edgeapi.Pruning;
 import io.hereabouts.schemas.kafka.SessionKey;
+import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,11 @@ public final class SessionService {
      */
     public void connect(ClientConnection connection) {
         loop.execute(() -> sessions.coordinator.connect(connection));
+    }
+
+    /** Completes with the reason why this release cannot read the client's stored session, if it cannot. */
+    public CompletableFuture<Optional<UnknownSchemaException>> unreadable(String client) {
+        return loop.submit(() -> store.peers().registry().unreadable(client));
     }
 
     public ClientDirectory directory() {

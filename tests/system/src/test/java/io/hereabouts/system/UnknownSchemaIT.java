@@ -103,6 +103,8 @@ class UnknownSchemaIT {
                 }
             }
             assertResumes(stack.mqttPort(), "readable", "a");
+            assertThat(command("clients", "show", "deleted").err())
+                    .contains("'deleted' is kept, but cannot be read", String.valueOf(UNKNOWN_ID));
             assertThat(command("clients", "disconnect", "deleted", "--end-session")
                             .code())
                     .isZero();
