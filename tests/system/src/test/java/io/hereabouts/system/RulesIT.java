@@ -157,6 +157,77 @@ class RulesIT {
     }
 
     @Test
+    void shouldRemoveRulesOnlyWhenAsked() throws Exception {
+        store.set(RULES, "");
+        String warm = "alarms: {warm: {raise: 'payload.temp > 8', collection: depots}}\n";
+        Path file = Files.writeString(cluster.directory.resolve("own.yaml"), "silence: {all: {after: 5}}\n");
+
+        for (String option : List.of("--json", "--force", "--yes", "--dry-run")) {
+            Output refused = rules("ann", "apply", option, file);
+            assertThat(refused.code()).isOne();
+            assertThat(refused.text()).contains("publish.gps/{id}", "collections.depots", "--add", "--replace");
+        }
+        JsonNode refusal = ann.with("If-Match", "*").expect(409, "PUT", "rules", "{}");
+        assertThat(refusal.path("code").asText()).isEqualTo("removes-rules");
+        assertThat(refusal.findValuesAsText("path")).containsExactly("publish.gps/{id}", "collections.depots");
+        assertThat(store.newest().text()).isEqualTo(RULES);
+
+        assertThat(rules("ann", "apply", "--add", Files.writeString(file, warm)).code())
+                .isZero();
+        assertThat(store.newest().text()).startsWith(RULES).contains("warm:");
+        assertThat(rules("ann", "apply", "--add", file).text()).startsWith("the rules are the same");
+
+        Files.writeString(file, "# Ours\npublish:\n  - {topic: a, entty: b}\n");
+        assertThat(rules("ann", "apply", "--add", file).text()).contains("line 3: publish[0].entty: unknown key");
+        assertThat(rules("ann", "apply", "--add", "--replace", file).code()).isEqualTo(2);
+        ann.expect(400, "PUT", "rules?mode=merge", "{}");
+
+        assertThat(rules("ann", "apply", "--replace", Files.writeString(file, "{}"))
+                        .code())
+                .isZero();
+        assertThat(store.newest().text()).isEqualTo("{}");
+    }
+
+    @Test
+    void shouldNotLetAnAddedCopyPassForAllRules() throws Exception {
+        store.set(RULES, "");
+        String firstLine = rules("ann", "get").text().lines().findFirst().orElseThrow();
+        Path file = Files.writeString(cluster.directory.resolve("part.yaml"), firstLine + "\nsilence: {a: {after: 5}}");
+
+        assertThat(rules("ann", "apply", "--add", file).code()).isZero();
+
+        assertThat(rules("ann", "apply", file).code()).isOne();
+        assertThat(store.newest().text()).startsWith(RULES);
+    }
+
+    @Test
+    void shouldDiscardDataOnlyWhenConfirmed() throws Exception {
+        String rules = "history: {all: {keep: 30d}}\nwebhooks: {chat: {events: '#', url-file: chat}}\n";
+        store.set(rules, "");
+        Path file = Files.writeString(
+                cluster.directory.resolve("shorter.yaml"),
+                rules("ann", "get").text().replace("30d", "7d"));
+
+        Output refused = rules("ann", "apply", "--replace", file);
+        assertThat(refused.code()).isOne();
+        assertThat(refused.text()).contains("history.all", "older than 7 days", "--yes");
+        assertThat(ann.expect(409, "PUT", "rules/history/all", "{'keep': '1d'}")
+                        .path("code")
+                        .asText())
+                .isEqualTo("discards-data");
+        ann.expect(409, "DELETE", "rules/webhooks/chat", "");
+        ann.expect(409, "PATCH", "rules", "{'webhooks': {'chat': null}}");
+        assertThat(store.newest().text()).isEqualTo(rules);
+
+        Output confirmed = rules("ann", "apply", "--yes", file);
+        assertThat(confirmed.code()).isZero();
+        assertThat(confirmed.text()).contains("stored version", "older than 7 days");
+        assertThat(ann.expect(200, "DELETE", "rules/webhooks/chat?discard=true", "")
+                        .path("discarded"))
+                .hasSize(1);
+    }
+
+    @Test
     void shouldLoseNoneOfConcurrentChangesOnTwoConsoles() throws Exception {
         store.set(RULES, "");
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -255,7 +326,7 @@ class RulesIT {
                         .asText())
                 .startsWith("alarms.full.");
         ann.expect(400, "PUT", "rules", "");
-        ann.expect(200, "PUT", "rules?dryRun=true", "{}");
+        ann.expect(200, "PUT", "rules?dryRun=true&mode=replace", "{}");
         assertThat(ann.expect(200, "GET", "rules/versions", "")
                         .at("/versions/0/version")
                         .asLong())

@@ -1,6 +1,7 @@
 package io.hereabouts.rules.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -9,6 +10,8 @@ import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RulesStoreIT {
 
@@ -78,6 +82,23 @@ class RulesStoreIT {
         RulesVersion last = store.set("webhooks: {kept: {url: c}, renewed: {url: a}}", "");
 
         assertThat(last.webhooks()).isEqualTo(Map.of("kept", first.storedAt(), "renewed", last.storedAt()));
+    }
+
+    @Test
+    void shouldLetAFileRemoveOnlyTheRulesThatItHasStored(@TempDir Path directory) throws Exception {
+        Path path = Files.writeString(directory.resolve("rules.yaml"), silence("b"));
+        RulesFile file = new RulesFile(path, Duration.ofHours(1), DescriptorLimits.DEFAULT);
+        RulesVersion ofAnn = store.set(silence("a"), "ann");
+
+        assertThatThrownBy(() -> file.copyTo(kafka, topics, outcome -> {}).close())
+                .hasMessageContaining("would remove the stored rules silence.a");
+        assertThat(store.newest()).isEqualTo(ofAnn);
+
+        for (String text : List.of("silence: {a: {after: 5}, b: {after: 5}}", silence("b"))) {
+            Files.writeString(path, text);
+            file.copyTo(kafka, topics, outcome -> {}).close();
+            assertThat(store.newest().text()).isEqualTo(text);
+        }
     }
 
     @Test
