@@ -8,10 +8,12 @@ import { editText } from '#page/rules/ruletext.js';
 
 /** Lets `fetch` act as a console with one rule. Its answers to changes wait for `delay`. */
 function serve(test) {
-    const server = { version: 1, after: 60, stored: [], delay: null };
+    const server = { version: 1, after: 60, stored: [], delay: null, loss: null };
     test.mock.method(globalThis, 'fetch', async (url, { method, headers, body }) => {
         if (method !== 'GET') {
             if (headers['If-Match'] !== `"${server.version}"`) return Response.json({ error: '' }, { status: 412 });
+            if (server.loss && !url.endsWith('?discard=true'))
+                return Response.json({ code: 'discards-data', problems: [{ reason: server.loss }] }, { status: 409 });
             server.stored.push(await new Response(body).text());
             await server.delay;
         }
@@ -57,6 +59,26 @@ for (const [editor, edit] of Object.entries(EDITORS))
             assert.deepEqual(server.stored, []);
 
             (buttonOf('save your version') ?? buttonOf('replace it by your text')).click();
+            await until(() => !dialogs().length);
+            assert.match(server.stored.join(), /120/);
+        });
+
+        it('should discard data only after asking', async (test) => {
+            const server = serve(test);
+            server.loss = 'webhooks.chat discards its 5 unsent events';
+            await edit();
+            async function answer(returnValue) {
+                buttonOf('Save').click();
+                await until(() => dialogs().length === 2);
+                assert.match(dialogs()[1].textContent, /5 unsent events/);
+                Object.assign(dialogs()[1], { returnValue }).close();
+            }
+
+            await answer('');
+            await until(() => dialogs()[0].textContent.includes('were not changed'));
+            assert.deepEqual(server.stored, []);
+
+            await answer('Discard');
             await until(() => !dialogs().length);
             assert.match(server.stored.join(), /120/);
         });

@@ -105,13 +105,7 @@ final class ConsoleClient {
     /** Returns the JSON body of a response, or throws its error as {@link #send} does. */
     JsonNode answer(HttpResponse<String> response) throws InputException, InvalidSettingsException, FailedException {
         int status = response.statusCode();
-        JsonNode json;
-        try {
-            json = JSON.readTree(response.body());
-        } catch (JsonProcessingException e) {
-            throw new FailedException(console() + " answers with status " + status
-                    + ", but the response is not from a Hereabouts console");
-        }
+        JsonNode json = json(response);
         if (status / 100 == 2) {
             return json;
         }
@@ -120,6 +114,16 @@ final class ConsoleClient {
             throw new InputException(error);
         }
         throw new FailedException(EdgeOptions.advised(new HttpStatusException(status, error)));
+    }
+
+    /** Returns the JSON body of a response, whatever its status. */
+    JsonNode json(HttpResponse<String> response) throws InputException, InvalidSettingsException, FailedException {
+        try {
+            return JSON.readTree(response.body());
+        } catch (JsonProcessingException e) {
+            throw new FailedException(console() + " answers with status " + response.statusCode()
+                    + ", but the response is not from a Hereabouts console");
+        }
     }
 
     /** Returns the percent-encoded query of a URL, beginning with a question mark. */

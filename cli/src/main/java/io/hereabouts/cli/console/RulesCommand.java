@@ -6,8 +6,10 @@ import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Table;
+import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesStatus.Follower;
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -19,7 +21,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -133,16 +138,27 @@ public final class RulesCommand {
     @Command(
             name = "apply",
             description = {
-                "Replaces the stored rules by a file.",
+                "Stores the rules of a file.",
                 "Returns when all running edges and trackers use the new rules. If some do not within 10 s, the"
                         + " command names them, and the exit code is 1.",
                 "A file from 'rules get' is refused if the stored rules have changed since. Otherwise the command"
-                        + " writes the new version into the first line of that file."
+                        + " writes the new version into the first line of that file.",
+                "Any other file is refused if it lacks a stored rule, unless you give --add or --replace. A change"
+                        + " that discards recorded messages or unsent events needs your confirmation."
             },
-            footer = "hereabouts rules apply rules.yaml")
+            footer = {"hereabouts rules apply rules.yaml", "hereabouts rules apply --add warm.yaml"})
     static final class Apply extends OnFile {
 
-        @Option(names = "--force", description = "replace the rules even if they have changed since 'rules get'")
+        @Option(names = "--add", description = "keep the stored rules that the file lacks")
+        private boolean add;
+
+        @Option(names = "--replace", description = "remove the stored rules that the file lacks")
+        private boolean replace;
+
+        @Option(names = "--yes", description = "do not ask for confirmation if the change discards data")
+        private boolean yes;
+
+        @Option(names = "--force", description = "apply the file even if the rules have changed since 'rules get'")
         private boolean force;
 
         @Option(names = "--dry-run", description = "let the console check the rules and their cost, but store nothing")
@@ -156,13 +172,18 @@ public final class RulesCommand {
 
         @Override
         public Integer call() throws InputException, InvalidSettingsException, FailedException, InterruptedException {
+            if (add && replace) {
+                throw new InputException("give only one of --add and --replace");
+            }
             RulesCopy copy = RulesCopy.read(file);
-            JsonNode applied = put(copy);
+            JsonNode applied = put(copy, yes);
             long version = applied.path("version").asLong();
-            if (!dryRun && copy.base().orElse(version) != version && !RulesCopy.isStandardInput(file)) {
+            // After --add, the file is no copy of the new version, and must not pass for one.
+            if (!dryRun && !add && copy.base().orElse(version) != version && !RulesCopy.isStandardInput(file)) {
                 updateFile(copy, version);
             }
             List<String> lines = new ArrayList<>(List.of(summary(applied)));
+            applied.path("discarded").forEach(each -> lines.add(each.asText()));
             for (JsonNode each : applied.path("pending")) {
                 lines.add("not in use yet: "
                         + new Follower(
@@ -174,13 +195,13 @@ public final class RulesCommand {
             return findings.report(applied, lines, applied.path("pending").isEmpty());
         }
 
-        private JsonNode put(RulesCopy copy)
+        private JsonNode put(RulesCopy copy, boolean mayDiscard)
                 throws InputException, InvalidSettingsException, FailedException, InterruptedException {
             Map<String, String> headers = force || copy.base().isEmpty()
                     ? Map.of()
                     : Map.of("If-Match", "\"" + copy.base().getAsLong() + "\"");
             HttpResponse<String> response =
-                    console.exchange("PUT", PATH + (dryRun ? "?dryRun=true" : ""), copy.text(), headers);
+                    console.exchange("PUT", PATH + query(copy, mayDiscard), copy.text(), headers);
             try {
                 return console.answer(response);
             } catch (InputException | FailedException e) {
@@ -192,7 +213,45 @@ public final class RulesCommand {
                 if (response.statusCode() == 400 || response.statusCode() == 422) {
                     throw invalid(copy, e);
                 }
+                JsonNode refusal = console.json(response);
+                String code = refusal.path("code").asText();
+                String list = refusal.path("problems")
+                        .valueStream()
+                        .map(problem -> "\n  " + problem.path("reason").asText())
+                        .collect(Collectors.joining("", "", "\n"));
+                if (code.equals(ErrorCode.REMOVES_RULES.toString())) {
+                    throw new FailedException(file + " would remove these stored rules:" + list
+                            + "Nothing was stored. Give --add to keep them, or --replace to remove them.");
+                }
+                if (code.equals(ErrorCode.DISCARDS_DATA.toString())) {
+                    confirm(file + " would discard data for good:" + list);
+                    return put(copy, /* mayDiscard= */ true);
+                }
                 throw e;
+            }
+        }
+
+        private String query(RulesCopy copy, boolean mayDiscard) {
+            Map<String, String> parameters = new TreeMap<>();
+            if (add || replace || (force && copy.base().isPresent())) {
+                parameters.put("mode", add ? "add" : "replace");
+            }
+            if (mayDiscard) {
+                parameters.put("discard", "true");
+            }
+            if (dryRun) {
+                parameters.put("dryRun", "true");
+            }
+            return parameters.isEmpty() ? "" : ConsoleClient.query(parameters);
+        }
+
+        private void confirm(String losses) throws FailedException {
+            Optional<Terminal> terminal = Terminal.find().filter(unused -> !dryRun && !RulesCopy.isStandardInput(file));
+            if (terminal.isEmpty()) {
+                throw new FailedException(losses + "Nothing was stored. Give --yes to confirm.");
+            }
+            if (!terminal.get().confirms(losses + "Apply it?")) {
+                throw new FailedException("nothing was stored");
             }
         }
 

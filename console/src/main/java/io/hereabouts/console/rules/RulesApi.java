@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every change is made to the newest version, is validated as a whole, and is stored only if that version is still
  * the newest. Otherwise it begins again, so that its preconditions are tested against the version that has won. This
- * holds across all consoles. Thread-safe.
+ * holds across all consoles. A change that discards data is refused unless the request confirms that. Thread-safe.
  */
 public final class RulesApi implements AutoCloseable {
 
@@ -75,10 +75,15 @@ public final class RulesApi implements AutoCloseable {
 
     /**
      * @param replaced the version that was the newest before; null if there was none
+     * @param discarded sentences about the data that the change discards
      * @param pending the processes that do not use {@code version} yet
      */
     private record Applied(
-            long version, boolean changed, @Nullable Version replaced, List<Follower> pending) {}
+            long version,
+            boolean changed,
+            @Nullable Version replaced,
+            List<String> discarded,
+            List<Follower> pending) {}
 
     /** Computes the new text from the newest version. It is called again if another change comes first. */
     private interface Edit {
@@ -177,10 +182,45 @@ public final class RulesApi implements AutoCloseable {
 
     private Applied putAll(Request request) throws Exception {
         String text = Request.text(request.http(), Request.MAX_BODY_BYTES);
-        return change(request, List.of("replace all"), newest -> {
+        String mode = request.query("mode");
+        if (mode.equals("add")) {
+            return addAll(request, text);
+        }
+        if (!mode.isEmpty() && !mode.equals("replace")) {
+            throw new HttpStatusException(400, "mode: is '" + mode + "', expected add or replace");
+        }
+        // A client that names the stored version has seen the rules that it leaves out.
+        String tags = request.http().header("If-Match");
+        boolean mayRemove = mode.equals("replace") || (tags != null && !tags.contains("*"));
+        return change(request, List.of("replace all"), mayRemove, newest -> {
             requireNew(request, newest.number() > 0, "rules are already stored");
             return text;
         });
+    }
+
+    private Applied addAll(Request request, String text) throws Exception {
+        try {
+            return change(request, List.of("add a document"), /* mayRemove= */ false, newest -> {
+                requireNew(request, newest.number() > 0, "rules are already stored");
+                try {
+                    // An empty body is an error, although an empty stored text stands for no rules.
+                    return text.isEmpty() ? text : textOf(newest).withAll(RulesText.of(text));
+                } catch (InvalidDocumentException e) {
+                    throw RefusedRulesException.invalid(e);
+                }
+            });
+        } catch (RefusedRulesException e) {
+            throw e.withLinesOf(problemsOf(text));
+        }
+    }
+
+    private List<DocumentProblem> problemsOf(String text) {
+        try {
+            RuleSet.parse(text, config.descriptors());
+            return List.of();
+        } catch (InvalidDocumentException e) {
+            return e.problems();
+        }
     }
 
     private Applied putOne(Request request) throws Exception {
@@ -219,41 +259,56 @@ public final class RulesApi implements AutoCloseable {
 
     private Applied changeWithoutLines(Request request, List<String> descriptions, Edit edit) throws Exception {
         try {
-            return change(request, descriptions, edit);
+            return change(request, descriptions, /* mayRemove= */ true, edit);
         } catch (RefusedRulesException e) {
             throw e.withoutLines();
         }
     }
 
-    /** @param descriptions the changes, each for its own line of the audit log, which shortens long texts */
-    private Applied change(Request request, List<String> descriptions, Edit edit) throws Exception {
+    /**
+     * @param descriptions the changes, each for its own line of the audit log, which shortens long texts
+     * @param mayRemove whether the client knows which stored rules the new text lacks
+     */
+    private Applied change(Request request, List<String> descriptions, boolean mayRemove, Edit edit) throws Exception {
         boolean isDryRun = isDryRun(request);
         if (config.rulesFile().isPresent() && !isDryRun) {
             throw new HttpStatusException(
                     ErrorCode.RULES_READ_ONLY,
                     "the file " + config.rulesFile().get() + " owns the rules (rules.file); edit that file");
         }
-        Applied applied = changes.call(request.caller().owner(), () -> store(request, descriptions, edit, isDryRun));
+        Applied applied =
+                changes.call(request.caller().owner(), () -> store(request, descriptions, mayRemove, edit, isDryRun));
         request.http().header("ETag", "\"" + applied.version() + "\"");
         if (isDryRun) {
             return applied;
         }
         try {
             List<Follower> pending = monitor.await(applied.version(), APPLY_TIMEOUT);
-            return new Applied(applied.version(), applied.changed(), applied.replaced(), pending);
+            return new Applied(applied.version(), applied.changed(), applied.replaced(), applied.discarded(), pending);
         } catch (KafkaException e) {
             throw new HttpStatusException(503, "version " + applied.version() + " is stored, but: " + e.getMessage());
         }
     }
 
-    private Applied store(Request request, List<String> descriptions, Edit edit, boolean isDryRun)
-            throws RefusedRulesException, WorldUnavailableException {
+    private Applied store(Request request, List<String> descriptions, boolean mayRemove, Edit edit, boolean isDryRun)
+            throws RefusedRulesException, WorldUnavailableException, InterruptedException {
         String user = request.caller().owner();
+        boolean mayDiscard = request.flag("discard");
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             RulesVersion base = store.newest();
             requireMatch(request, base);
             String text = edit.apply(base);
             validate(text, base);
+            if (!mayRemove) {
+                refuseRemovals(base, text);
+            }
+            List<DocumentProblem> losses = DiscardedData.of(
+                    store.versions().stream().map(RulesVersion::text).toList(),
+                    text,
+                    () -> monitor.status(base).webhooks());
+            if (!losses.isEmpty() && !mayDiscard) {
+                throw new RefusedRulesException(ErrorCode.DISCARDS_DATA, losses);
+            }
             Optional<RulesVersion> stored = isDryRun ? Optional.of(base) : store.compareAndSet(base, text, user);
             if (stored.isPresent()) {
                 if (!stored.get().equals(base)) {
@@ -263,7 +318,9 @@ public final class RulesApi implements AutoCloseable {
                     }
                 }
                 Version replaced = base.number() == 0 ? null : Version.of(base);
-                return new Applied(stored.get().number(), !text.equals(base.text()), replaced, List.of());
+                List<String> discarded =
+                        losses.stream().map(DocumentProblem::reason).toList();
+                return new Applied(stored.get().number(), !text.equals(base.text()), replaced, discarded, List.of());
             }
         }
         throw new HttpStatusException(409, "other changes of the rules have come first too often; try again");
@@ -284,6 +341,23 @@ public final class RulesApi implements AutoCloseable {
             }
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);
+        }
+    }
+
+    private static void refuseRemovals(RulesVersion base, String text) throws RefusedRulesException {
+        List<String> removed;
+        try {
+            removed = RulesText.of(base.text()).missingFrom(RulesText.of(text));
+        } catch (InvalidDocumentException e) {
+            // No stored version may prevent its own replacement.
+            return;
+        }
+        if (!removed.isEmpty()) {
+            throw new RefusedRulesException(
+                    ErrorCode.REMOVES_RULES,
+                    removed.stream()
+                            .map(rule -> new DocumentProblem(null, rule, rule))
+                            .toList());
         }
     }
 

@@ -9,11 +9,17 @@ import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -41,6 +47,17 @@ public final class RulesText {
 
     /** A member of a mapping, or an element of a sequence. An element begins with its value. */
     private record Entry(Node first, Node value) {}
+
+    /**
+     * A change of one rule.
+     *
+     * @param index the position of the rule under its key; -1 for a new rule
+     * @param rule null to remove the rule
+     */
+    private record Change(int index, String name, @Nullable JsonNode rule) {}
+
+    /** Lines that replace the characters of the text from one index up to another, which is excluded. */
+    private record Splice(int from, int to, String lines) {}
 
     private final String text;
     private final ObjectNode tree;
@@ -77,6 +94,16 @@ public final class RulesText {
         return indexOf(key, name) >= 0;
     }
 
+    /** Returns the rules that another document lacks, such as {@code alarms.warm} and {@code publish.gps/+}. */
+    public List<String> missingFrom(RulesText other) {
+        List<String> missing = new ArrayList<>();
+        for (String key : namesOf(tree)) {
+            Set<String> kept = new HashSet<>(other.namesUnder(key));
+            namesUnder(key).stream().filter(name -> !kept.contains(name)).forEach(name -> missing.add(key + "." + name));
+        }
+        return missing;
+    }
+
     /** Returns the line, counted from 1, in which a rule begins. Returns 1 if there is no such rule. */
     public int lineOf(String key, String name) {
         return root().filter(root -> has(key, name))
@@ -107,60 +134,127 @@ public final class RulesText {
         return has(key, name) ? edit(key, name, null) : text;
     }
 
-    /** Keeps the layout if the result then means the same as a document that is written anew. */
+    /**
+     * Returns the text in which all rules of another document are set, as by {@link #with}. The comments of that
+     * document are kept only if this one is empty.
+     *
+     * @throws InvalidDocumentException if a key of the other document has something else than rules
+     */
+    public String withAll(RulesText added) throws InvalidDocumentException {
+        if (tree.isEmpty()) {
+            return added.text;
+        }
+        Map<String, List<Change>> changes = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> section : added.tree.properties()) {
+            String key = section.getKey();
+            JsonNode rules = section.getValue();
+            boolean isList = key.equals(PUBLISH);
+            if (!rules.isNull() && !(isList ? rules.isArray() : rules.isObject())) {
+                throw new InvalidDocumentException(
+                        key + ": expected " + (isList ? "a list of rules" : "a mapping from names to rules"));
+            }
+            List<String> names = added.namesUnder(key);
+            List<String> existing = namesUnder(key);
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                JsonNode rule = isList ? rules.path(i) : rules.path(name);
+                // A second rule with the same topic is added, so that the validation reports it.
+                int index = names.indexOf(name) == i ? existing.indexOf(name) : -1;
+                if (!rule.equals(isList ? tree.path(key).path(index) : tree.path(key).path(name))) {
+                    changes.computeIfAbsent(key, unused -> new ArrayList<>()).add(new Change(index, name, rule));
+                }
+            }
+        }
+        return changes.isEmpty() ? text : edit(changes);
+    }
+
     private String edit(String key, String name, @Nullable JsonNode rule) {
+        return edit(Map.of(key, List.of(new Change(indexOf(key, name), name, rule))));
+    }
+
+    /** Keeps the layout if the result then means the same as a document that is written anew. */
+    private String edit(Map<String, List<Change>> changes) {
         ObjectNode edited = json();
-        JsonNode rules = editedRules(key, name, rule);
-        edited.set(key, rules);
+        changes.forEach((key, ofKey) -> edited.set(key, editedRules(key, ofKey)));
         String anew = edited.propertyStream()
                 .map(each -> writeSection("", each.getKey(), each.getValue()))
                 .collect(Collectors.joining());
         return root().filter(RulesText::isBlock)
-                .map(root -> splice(root, key, name, rule, rules))
+                .map(root -> replace(namesOf(edited).stream()
+                        .flatMap(key -> splices(root, key, changes.getOrDefault(key, List.of()), edited.path(key)))
+                        .toList()))
                 .filter(spliced -> meanTheSame(spliced, anew))
                 .orElse(anew);
     }
 
-    private JsonNode editedRules(String key, String name, @Nullable JsonNode rule) {
+    /** A removal must be the only change, because it moves the later rules. */
+    private JsonNode editedRules(String key, List<Change> changes) {
         if (!key.equals(PUBLISH)) {
             ObjectNode rules =
                     tree.get(key) instanceof ObjectNode old ? old.deepCopy() : JsonMappers.PLAIN.createObjectNode();
-            return rule == null ? rules.without(name) : rules.set(name, rule);
+            for (Change change : changes) {
+                if (change.rule() == null) {
+                    rules.remove(change.name());
+                } else {
+                    rules.set(change.name(), change.rule());
+                }
+            }
+            return rules;
         }
         ArrayNode rules = tree.get(key) instanceof ArrayNode old ? old.deepCopy() : JsonMappers.PLAIN.createArrayNode();
-        int index = indexOf(key, name);
-        if (index >= 0) {
-            rules.remove(index);
+        for (Change change : changes) {
+            if (change.index() >= 0) {
+                rules.remove(change.index());
+            }
+            if (change.rule() != null) {
+                rules.insert(change.index() < 0 ? rules.size() : change.index(), change.rule());
+            }
         }
-        return rule == null ? rules : rules.insert(index < 0 ? rules.size() : index, rule);
+        return rules;
     }
 
-    private String splice(Node root, String key, String name, @Nullable JsonNode rule, JsonNode rules) {
+    /** @param rules the rules of the key after the changes */
+    private Stream<Splice> splices(Node root, String key, List<Change> changes, JsonNode rules) {
+        if (changes.isEmpty()) {
+            return Stream.empty();
+        }
         String indent = " ".repeat(root.getStartMark().getColumn());
         Optional<Entry> section = section(root, key);
         if (section.isEmpty()) {
-            return replace(text.length(), text.length(), writeSection(indent, key, rules));
+            return Stream.of(new Splice(text.length(), text.length(), writeSection(indent, key, rules)));
+        }
+        if (!isBlock(section.get().value()) || rules.isEmpty()) {
+            return Stream.of(
+                    new Splice(startOf(section.get()), endOf(section.get()), writeSection(indent, key, rules)));
         }
         List<Entry> entries = entries(section.get().value());
-        if (!isBlock(section.get().value()) || rules.isEmpty()) {
-            return replace(startOf(section.get()), endOf(section.get()), writeSection(indent, key, rules));
-        }
-        Optional<Entry> old = at(entries, indexOf(key, name));
-        Entry place = old.orElse(entries.getLast());
         String ruleIndent = " ".repeat(section.get().value().getStartMark().getColumn());
-        return replace(
-                old.isPresent() ? startOf(place) : endOf(place),
-                endOf(place),
-                rule == null ? "" : writeRule(ruleIndent, rules.isArray() ? null : name, rule));
+        return changes.stream().map(change -> {
+            Optional<Entry> old = at(entries, change.index());
+            Entry place = old.orElse(entries.getLast());
+            JsonNode rule = change.rule();
+            return new Splice(
+                    old.isPresent() ? startOf(place) : endOf(place),
+                    endOf(place),
+                    rule == null ? "" : writeRule(ruleIndent, rules.isArray() ? null : change.name(), rule));
+        });
     }
 
-    private String replace(int from, int to, String lines) {
-        String before = text.substring(0, from);
+    /** Splices that begin at the same index are written in the order of the list. */
+    private String replace(List<Splice> splices) {
         String lineBreak = text.contains("\r\n") ? "\r\n" : "\n";
-        return before
-                + (before.isEmpty() || before.endsWith("\n") ? "" : lineBreak)
-                + lines.replace("\n", lineBreak)
-                + text.substring(to);
+        StringBuilder result = new StringBuilder();
+        int copied = 0;
+        for (Splice splice :
+                splices.stream().sorted(Comparator.comparingInt(Splice::from)).toList()) {
+            result.append(text, copied, Math.max(copied, splice.from()));
+            if (!result.isEmpty() && result.charAt(result.length() - 1) != '\n') {
+                result.append(lineBreak);
+            }
+            result.append(splice.lines().replace("\n", lineBreak));
+            copied = splice.to();
+        }
+        return result.append(text, copied, text.length()).toString();
     }
 
     private static boolean meanTheSame(String one, String other) {
@@ -172,16 +266,17 @@ public final class RulesText {
     }
 
     private int indexOf(String key, String name) {
+        return namesUnder(key).indexOf(name);
+    }
+
+    private List<String> namesUnder(String key) {
         JsonNode rules = tree.path(key);
         if (!key.equals(PUBLISH)) {
-            return namesOf(rules).indexOf(name);
+            return namesOf(rules);
         }
         return rules.isArray()
-                ? rules.valueStream()
-                        .map(rule -> rule.path("topic").asText())
-                        .toList()
-                        .indexOf(name)
-                : -1;
+                ? rules.valueStream().map(rule -> rule.path("topic").asText()).toList()
+                : List.of();
     }
 
     private static List<String> namesOf(JsonNode object) {

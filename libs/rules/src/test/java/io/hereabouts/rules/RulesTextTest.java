@@ -1,6 +1,7 @@
 package io.hereabouts.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -49,6 +50,54 @@ class RulesTextTest {
         assertThat(text.with("publish", "a", rule("{}"))).isEqualTo(DOCUMENT.replace("'#'}\n", "'#'}\n- {topic: a}\n"));
         assertThat(text.with("subscriptions", "fast", rule("content-filter: payload.speed > 50")))
                 .isEqualTo(DOCUMENT + "subscriptions:\n  fast: {content-filter: payload.speed > 50}\n");
+    }
+
+    @Test
+    void shouldAddADocumentAndKeepAllOtherLines() throws Exception {
+        RulesText added = RulesText.of("""
+                history: {all: {}}
+                alarms:
+                silence: {new: {after: 1}, meters: {after: 900}, vans: {after: 5}}
+                publish: [{topic: a}, {topic: 'gps/{id}', entity: bus}, {topic: b}]
+                """);
+
+        String merged = RulesText.of(DOCUMENT).withAll(added);
+
+        assertThat(merged)
+                .isEqualTo(DOCUMENT.replace(GPS, "- {topic: 'gps/{id}', entity: bus}\n")
+                                .replace("'#'}\n\n", "'#'}\n- {topic: a}\n- {topic: b}\n\n")
+                                .replace(VANS, "    vans: {after: 5}\n")
+                                .replace("900\n", "900\n    new: {after: 1}\n")
+                        + "history:\n  all: {}\n");
+        assertThat(RulesText.of(merged).withAll(added)).isEqualTo(merged);
+        assertThat(RulesText.of("").withAll(RulesText.of(DOCUMENT))).isEqualTo(DOCUMENT);
+    }
+
+    @Test
+    void shouldAddToTheLastKeyBeforeANewKey() throws Exception {
+        RulesText added = RulesText.of("{history: {all: {}}, silence: {b: {}}}");
+
+        assertThat(RulesText.of("# Ours\nsilence:\n  a: {}").withAll(added))
+                .isEqualTo("# Ours\nsilence:\n  a: {}\n  b: {}\nhistory:\n  all: {}\n");
+    }
+
+    @Test
+    void shouldNotHideTheMistakesOfAnAddedDocument() throws Exception {
+        RulesText text = RulesText.of(DOCUMENT);
+        RulesText twice = RulesText.of("publish: [{topic: '#', entity: a}, {topic: '#', entity: b}]");
+
+        assertThat(rule(text.withAll(twice)).path("publish")).hasSize(3);
+        assertThatThrownBy(() -> text.withAll(RulesText.of("publish: {topic: a}")))
+                .hasMessage("publish: expected a list of rules");
+        assertThatThrownBy(() -> text.withAll(RulesText.of("silence: [{after: 5}]")))
+                .hasMessageStartingWith("silence: expected");
+    }
+
+    @Test
+    void shouldListTheRulesThatAnotherDocumentLacks() throws Exception {
+        RulesText other = RulesText.of("{publish: [{topic: '#', entity: a}], silence: {vans: {}}, alarms: {meters: {}}}");
+
+        assertThat(RulesText.of(DOCUMENT).missingFrom(other)).containsExactly("publish.gps/{id}", "silence.meters");
     }
 
     @Test

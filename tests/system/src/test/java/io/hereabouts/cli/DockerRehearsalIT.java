@@ -85,7 +85,7 @@ class DockerRehearsalIT {
         checkSource();
         checkPrometheus();
 
-        checkout.run("echo 'history: {traffic: {topic: traffic/+/speed}}' | ./hereabouts rules apply --force -");
+        checkout.run("echo 'history: {traffic: {topic: traffic/+/speed}}' | ./hereabouts rules apply --add -");
         IntStream.rangeClosed(1, DEVICES).forEach(number -> devices.add(new Device("car-" + number)));
         // This device is offline until the backup has been restored.
         Device offline = new Device("car-100");
@@ -274,7 +274,7 @@ class DockerRehearsalIT {
     private void backUpAndRestore() throws Exception {
         checkout.run(block(OPERATIONS, "### The volumes of Docker Compose", "sh", 0));
         checkout.awaitHealthy();
-        checkout.run("echo 'history: {}' | ./hereabouts rules apply --force -");
+        checkout.run("echo 'history: {}' | ./hereabouts rules apply --replace --yes -");
 
         checkout.run(block(OPERATIONS, "### The volumes of Docker Compose", "sh", 1));
         checkout.awaitHealthy();

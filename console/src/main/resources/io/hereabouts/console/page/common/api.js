@@ -18,9 +18,10 @@ export class ApiError extends Error {
      * @param {number} status the HTTP status
      * @param {Problem} problem
      */
-    constructor(status, { error, path, field, problems = [] }) {
+    constructor(status, { error, code, path, field, problems = [] }) {
         super(error);
         this.status = status;
+        this.code = code;
         /** For an invalid descriptor, the JSON path of the invalid value. */
         this.path = path;
         /** The parameter or field whose value is invalid. */

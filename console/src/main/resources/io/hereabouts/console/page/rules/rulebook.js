@@ -1,7 +1,8 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { get, post, request, settled, statusOf } from '../common/api.js';
+import { ApiError, get, post, request, settled, statusOf } from '../common/api.js';
 import { bodyOf, PRESETS } from './bodies.js';
+import { confirmed } from '../common/dialogs.js';
 import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from '../common/signals.js';
 import { parseForeign } from '../common/values.js';
@@ -117,6 +118,24 @@ async function withoutSecret(change) {
 }
 
 /**
+ * Sends a change of the rules. If it would discard data, the user is asked, and the change is sent again with the
+ * confirmation. The promise is rejected if the user declines.
+ *
+ * @param {(query: string) => Promise<Response>} send
+ */
+export async function confirmingLosses(send) {
+    try {
+        return await send('');
+    } catch (error) {
+        if (!(error instanceof ApiError) || error.code !== 'discards-data') throw error;
+        const losses = error.problems.map(({ reason }) => `${reason}.`).join(' ');
+        if (await confirmed('Discard data?', `${losses} This cannot be undone.`, 'Discard'))
+            return send('?discard=true');
+        throw new Error('The rules were not changed.', { cause: error });
+    }
+}
+
+/**
  * Stores all changes in one version, or none of them. Other users may have changed other rules since the user has seen
  * them. If they have changed one of these rules, the promise is rejected with a Conflict.
  *
@@ -129,7 +148,7 @@ export async function saveRules(wanted, outcome) {
     if (conflict) throw new Conflict(conflict);
     const changes = await Promise.all(wanted.map(withoutSecret));
     try {
-        await request('PATCH', 'rules', patchOf(changes), null, ifMatch(version));
+        await confirmingLosses((query) => request('PATCH', `rules${query}`, patchOf(changes), null, ifMatch(version)));
     } catch (error) {
         // A request can fail after its version was stored. The user would then add the same rule under another name.
         const { value: now } = await settled((statusOf(error) ?? 500) >= 500 ? readRules() : undefined);

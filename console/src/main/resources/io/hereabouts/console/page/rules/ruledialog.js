@@ -209,7 +209,6 @@ export async function deleteRule(rule) {
     const orphans = orphansOf(book.rules, rule);
     const consequences = [
         orphans.length > 0 && `Its webhook ${orphans.map(({ name }) => name).join(', ')} is deleted too.`,
-        (orphans.length > 0 || rule.key === 'webhooks') && 'Events that still wait to be sent are lost.',
         'To undo this, restore an earlier version under "Edit as text".',
     ];
     if (!(await confirmed(`Delete ${rule.name}?`, consequences.filter(Boolean).join(' '), 'Delete'))) return;

@@ -3,7 +3,7 @@
 import { ApiError, get, request, statusOf } from '../common/api.js';
 import { mayDiscard, sheet } from '../common/dialogs.js';
 import { button, fill, h } from '../common/dom.js';
-import { announce, ifMatch, isEditable, versionOf } from './rulebook.js';
+import { announce, confirmingLosses, ifMatch, isEditable, versionOf } from './rulebook.js';
 import { clock } from '../common/time.js';
 import { messageOf } from '../common/values.js';
 
@@ -108,7 +108,8 @@ export async function editText(name) {
     async function save() {
         setSaving(true);
         try {
-            if (loaded.version !== base || isUnsaved()) await announce(`Saved version ${versionOf(await put(''))}.`);
+            if (loaded.version !== base || isUnsaved())
+                await announce(`Saved version ${versionOf(await confirmingLosses(put))}.`);
             close();
         } finally {
             setSaving(false);
@@ -116,7 +117,7 @@ export async function editText(name) {
     }
 
     async function check() {
-        await put('?dryRun=true');
+        await put('?dryRun=true&discard=true');
         fill(outcome, 'The rules are valid. Nothing is saved yet.');
     }
 

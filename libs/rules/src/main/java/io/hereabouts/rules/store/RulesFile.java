@@ -3,6 +3,7 @@ package io.hereabouts.rules.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.RulesText;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -11,6 +12,7 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -45,13 +47,16 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
 
     /**
      * Stores the file in Kafka, now and after each valid change. A change that Kafka does not accept counts as refused,
-     * so that it is tried again at the next check.
+     * so that it is tried again at the next check. The file is also refused if it would remove rules that a user has
+     * stored, because nobody can be asked.
      */
     public WatchedFile<RuleSet> copyTo(KafkaConnection kafka, TopicCatalogue topics, Consumer<String> counter) {
         WatchedFile.Format<RuleSet> storing = content -> {
             RuleSet rules = parse(content);
             try (RulesStore store = new RulesStore(kafka, topics)) {
-                store.set(new String(content, UTF_8), SETTING);
+                String text = new String(content, UTF_8);
+                requireRulesOfUsers(store.newest(), text);
+                store.set(text, SETTING);
             } catch (KafkaException e) {
                 throw new InvalidDocumentException(
                         "cannot be stored in Kafka topic " + topics.rules() + ": " + e.getMessage());
@@ -59,6 +64,18 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
             return rules;
         };
         return new WatchedFile<>(SETTING, path, reload, storing, counter);
+    }
+
+    private static void requireRulesOfUsers(RulesVersion newest, String text) throws InvalidDocumentException {
+        if (newest.user().equals(SETTING) || newest.json().isEmpty()) {
+            return;
+        }
+        List<String> removed = RulesText.of(newest.text()).missingFrom(RulesText.of(text));
+        if (!removed.isEmpty()) {
+            throw new InvalidDocumentException("would remove the stored rules " + String.join(", ", removed)
+                    + "; start without " + SETTING + ", and either copy them into the file from 'hereabouts rules get',"
+                    + " or remove them with 'hereabouts rules apply --replace FILE'");
+        }
     }
 
     private RuleSet parse(byte[] content) throws InvalidDocumentException {
