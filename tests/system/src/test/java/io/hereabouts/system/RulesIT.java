@@ -228,6 +228,46 @@ class RulesIT {
     }
 
     @Test
+    void shouldReportAPublishRuleThatAnEarlierOneCovers() throws Exception {
+        store.set("publish: [{topic: 'gps/#'}]", "");
+        Path file = Files.writeString(
+                cluster.directory.resolve("covered.yaml"), "publish: [{topic: 'gps/#'}, {topic: 'gps/{id}'}]");
+
+        for (Output output : List.of(run("rules", "check", file), rules("ann", "apply", file))) {
+            assertThat(output.code()).isZero();
+            assertThat(output.text()).contains("warning: publish.gps/{id} never applies");
+        }
+        assertThat(status().path("problems").toString()).contains("gps/{id}", "never applies", "gps/#");
+    }
+
+    @Test
+    @OwnStack("adds an edge")
+    void shouldReportAPublishRuleThatFindsNoEntityOrNoPosition() throws Exception {
+        store.set("""
+                publish:
+                  - {topic: good, entity: '{/id}', location: {lon: /lon, lat: /lat}}
+                  - {topic: unnamed, entity: '{/name}'}
+                  - {topic: named, entity: '{/name}'}
+                  - {topic: lost, entity: '{/id}', location: {lon: /x, lat: /y}}
+                  - {topic: derived, to: other, entity: '{/id}', location: {lon: /x, lat: /y}}
+                """, "");
+        int port = cluster.startServedStack(List.of()).stack().mqttPort();
+        MqttTestClient van = cluster.add(MqttTestClient.connected(port, "van"));
+
+        for (String topic : List.of("good", "unnamed", "lost", "derived")) {
+            van.publish(topic, AT_LEAST_ONCE, "{\"id\": 7, \"lon\": 1, \"lat\": 1}");
+        }
+        van.publish("named", AT_LEAST_ONCE, "{}", "entity", "van/7");
+
+        await().untilAsserted(() -> assertThat(
+                        ann.expect(200, "GET", "devices/unrecognized", "").path("problems"))
+                .map(each -> each.path("name").asText() + " " + each.path("text").asText())
+                .map(text -> text.substring(0, text.indexOf(" in ")))
+                .containsExactlyInAnyOrder(
+                        "unnamed finds no entity", "lost finds no position", "derived finds no position"));
+    }
+
+    @Test
     void shouldLoseNoneOfConcurrentChangesOnTwoConsoles() throws Exception {
         store.set(RULES, "");
         ExecutorService threads = Executors.newCachedThreadPool();
