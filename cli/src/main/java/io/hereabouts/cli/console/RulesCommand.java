@@ -8,11 +8,14 @@ import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Table;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.RulesText;
+import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.status.RuleProblem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.http.HttpResponse;
@@ -127,6 +130,8 @@ public final class RulesCommand {
             RulesCopy copy = RulesCopy.read(file);
             try {
                 RuleSet.parse(copy.text(), Settings.descriptorLimits(options.load()));
+                CoveredRules.in(RulesText.of(copy.text()).json())
+                        .forEach(problem -> spec.commandLine().getErr().println("warning: " + problem));
             } catch (InvalidDocumentException e) {
                 throw invalid(copy, e);
             }
@@ -181,6 +186,13 @@ public final class RulesCommand {
             // After --add, the file is no copy of the new version, and must not pass for one.
             if (!dryRun && !add && copy.base().orElse(version) != version && !RulesCopy.isStandardInput(file)) {
                 updateFile(copy, version);
+            }
+            for (JsonNode each : applied.path("problems")) {
+                findings.warn(new RuleProblem(
+                                each.path("key").asText(),
+                                each.path("name").asText(),
+                                each.path("text").asText())
+                        .toString());
             }
             List<String> lines = new ArrayList<>(List.of(summary(applied)));
             applied.path("discarded").forEach(each -> lines.add(each.asText()));

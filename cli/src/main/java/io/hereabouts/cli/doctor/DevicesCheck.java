@@ -40,7 +40,7 @@ final class DevicesCheck {
                         new Check(NAME, Check.State.HINT, describe(guesses), (System.nanoTime() - begin) / 1_000_000));
     }
 
-    /** Returns a warning for each publish rule that has recently left out items on an edge. */
+    /** Returns a warning for each publish rule that leaves out items or misses a value on an edge. */
     static List<Check> problems(Edges edges) {
         try {
             return edges.summaries().stream()

@@ -16,6 +16,7 @@ import io.hereabouts.rules.RuleNeighborhood;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesSchema;
 import io.hereabouts.rules.RulesText;
+import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStatus.Follower;
@@ -76,6 +77,7 @@ public final class RulesApi implements AutoCloseable {
     /**
      * @param replaced the version that was the newest before; null if there was none
      * @param discarded sentences about the data that the change discards
+     * @param problems the rules that can never apply
      * @param pending the processes that do not use {@code version} yet
      */
     private record Applied(
@@ -83,6 +85,7 @@ public final class RulesApi implements AutoCloseable {
             boolean changed,
             @Nullable Version replaced,
             List<String> discarded,
+            List<RuleProblem> problems,
             List<Follower> pending) {}
 
     /** Computes the new text from the newest version. It is called again if another change comes first. */
@@ -284,7 +287,7 @@ public final class RulesApi implements AutoCloseable {
         }
         try {
             List<Follower> pending = monitor.await(applied.version(), APPLY_TIMEOUT);
-            return new Applied(applied.version(), applied.changed(), applied.replaced(), applied.discarded(), pending);
+            return new Applied(applied.version(), applied.changed(), applied.replaced(), applied.discarded(), applied.problems(), pending);
         } catch (KafkaException e) {
             throw new HttpStatusException(503, "version " + applied.version() + " is stored, but: " + e.getMessage());
         }
@@ -298,9 +301,9 @@ public final class RulesApi implements AutoCloseable {
             RulesVersion base = store.newest();
             requireMatch(request, base);
             String text = edit.apply(base);
-            validate(text, base);
+            RulesText parsed = validate(text, base);
             if (!mayRemove) {
-                refuseRemovals(base, text);
+                refuseRemovals(base, parsed);
             }
             List<DocumentProblem> losses = DiscardedData.of(
                     store.versions().stream().map(RulesVersion::text).toList(),
@@ -318,36 +321,38 @@ public final class RulesApi implements AutoCloseable {
                     }
                 }
                 Version replaced = base.number() == 0 ? null : Version.of(base);
+                List<RuleProblem> problems = CoveredRules.in(parsed.json());
                 List<String> discarded =
                         losses.stream().map(DocumentProblem::reason).toList();
-                return new Applied(stored.get().number(), !text.equals(base.text()), replaced, discarded, List.of());
+                return new Applied(stored.get().number(), !text.equals(base.text()), replaced, discarded, problems, List.of());
             }
         }
         throw new HttpStatusException(409, "other changes of the rules have come first too often; try again");
     }
 
-    private void validate(String text, RulesVersion base) throws RefusedRulesException, WorldUnavailableException {
+    private RulesText validate(String text, RulesVersion base) throws RefusedRulesException, WorldUnavailableException {
         try {
             List<RuleNeighborhood> wanted =
                     RuleSet.parse(text, config.descriptors()).neighborhoods();
+            RulesText parsed = RulesText.of(text);
             Optional<RuleProblem> costly =
                     wanted.isEmpty() ? Optional.empty() : costs.check(neighborhoodsOf(base), wanted);
             if (costly.isPresent()) {
-                int line = RulesText.of(text)
-                        .lineOf(costly.get().key(), costly.get().name());
+                int line = parsed.lineOf(costly.get().key(), costly.get().name());
                 throw new RefusedRulesException(
                         ErrorCode.RULES_TOO_COSTLY,
                         List.of(new DocumentProblem(line, "", costly.get().toString())));
             }
+            return parsed;
         } catch (InvalidDocumentException e) {
             throw RefusedRulesException.invalid(e);
         }
     }
 
-    private static void refuseRemovals(RulesVersion base, String text) throws RefusedRulesException {
+    private static void refuseRemovals(RulesVersion base, RulesText text) throws RefusedRulesException {
         List<String> removed;
         try {
-            removed = RulesText.of(base.text()).missingFrom(RulesText.of(text));
+            removed = RulesText.of(base.text()).missingFrom(text);
         } catch (InvalidDocumentException e) {
             // No stored version may prevent its own replacement.
             return;

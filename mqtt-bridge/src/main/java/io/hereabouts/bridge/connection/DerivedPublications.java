@@ -79,6 +79,15 @@ final class DerivedPublications {
                 .problems()
                 .forEach(one -> leaveOut(original, one.index(), one.items(), one.key() + ": " + one.reason()));
         List<Derived> all = derivation.publications();
+        Predicate<String> isInherited = value -> value.equals("time")
+                && message.properties().first(names.eventTime()).isPresent();
+        for (Derived one : all) {
+            // An empty publication only clears a retained message.
+            if (one.payload().hasRemaining()) {
+                problems.noteValues(
+                        rule.pattern(), message.topic(), client.id(), one.index(), one.metadata(), isInherited);
+            }
+        }
         boolean hasReasonCode = message.qos() > 0 && !client.protocol().isMqtt3();
         if (hasReasonCode && !all.isEmpty() && all.stream().allMatch(isForbidden)) {
             Derived first = all.get(0);

@@ -137,6 +137,17 @@ final class PublicationReader {
                 && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
+        // An empty retained message only clears an earlier one.
+        if (rule != null && !rule.derives() && (message.payload().hasRemaining() || !message.retain())) {
+            devices.problems()
+                    .noteValues(
+                            rule.pattern(),
+                            message.topic(),
+                            client.id(),
+                            /* index= */ null,
+                            ofRule,
+                            value -> isSent(message, value));
+        }
         return datedLikeFirstCopy(authorize(client, message, ofRule, rule));
     }
 
@@ -283,17 +294,21 @@ final class PublicationReader {
     /** Counts the values that a rule has not found, unless the message has its own in their place. */
     private void countMissing(ApplicationMessage message, Metadata ofRule) {
         for (String value : ofRule.problems().keySet()) {
-            Optional<?> sent = switch (value) {
-                case "entity" -> message.properties().first(names.entity());
-                case "time" -> message.properties().first(names.eventTime());
-                case "geofence" -> message.properties().first(names.geofence());
-                case "expires" -> Optional.ofNullable(message.expirySeconds());
-                default -> message.properties().first(names.location());
-            };
-            if (sent.isEmpty()) {
+            if (!isSent(message, value)) {
                 metrics.deviceValueMissing(value);
             }
         }
+    }
+
+    private boolean isSent(ApplicationMessage message, String value) {
+        Optional<?> sent = switch (value) {
+            case "entity" -> message.properties().first(names.entity());
+            case "time" -> message.properties().first(names.eventTime());
+            case "geofence" -> message.properties().first(names.geofence());
+            case "expires" -> Optional.ofNullable(message.expirySeconds());
+            default -> message.properties().first(names.location());
+        };
+        return sent.isPresent();
     }
 
     /**

@@ -1,12 +1,22 @@
 package io.hereabouts.bridge.devices;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RuleProblemsTest {
+
+    private static final String LOCATED = "{topic: gps, entity: van, location: {lon: /x, lat: /y}, time: /t}";
 
     private Instant now = Instant.parse("2024-03-01T10:15:00Z");
     private final RuleProblems problems = new RuleProblems(() -> now);
@@ -32,6 +42,63 @@ class RuleProblemsTest {
         assertThat(problems.list()).isEmpty();
         problems.add("a", "a", "c", 0, 1, "bad");
         assertThat(problems.list().get(0).text()).startsWith("has left out 1 item.");
+    }
+
+    @Test
+    void shouldReportAPositionUntilItIsFoundAndThenOnlyIfItStaysMissing() throws Exception {
+        PublishRule rule = PublishRule.parse(LOCATED);
+
+        receive(rule, "{}");
+        assertThat(problems.list())
+                .containsExactly(new RuleProblem(
+                        "publish",
+                        "gps",
+                        "finds no position in its last message; correct or remove its key 'location'. The latest was a"
+                                + " message on gps from client c at 2024-03-01T10:15:00Z: /x has no value"));
+
+        receive(rule, "{'x': 1, 'y': 2, 't': 1700000000}");
+        for (int i = 0; i < RuleProblems.TOLERATED; i++) {
+            receive(rule, "{}");
+        }
+        assertThat(problems.list()).isEmpty();
+        receive(rule, "{}");
+        assertThat(problems.list()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'x': 0, 'y': 0}                                 |
+            {'x': 13400000, 'y': 52500000, 't': 1700000000}  | finds no position
+            {'x': 1, 'y': 2}                                 | finds no time
+            """)
+    void shouldTellAWrongRuleFromADeviceWithoutAFix(String payload, @Nullable String problem) throws Exception {
+        receive(PublishRule.parse(LOCATED), payload);
+
+        assertThat(problems.list())
+                .map(each -> each.text().substring(0, each.text().indexOf(" in ")))
+                .isEqualTo(problem == null ? List.of() : List.of(problem));
+    }
+
+    @Test
+    void shouldJudgeChangedRulesAnew() throws Exception {
+        PublishRule rule = PublishRule.parse("{topic: gps, entity: '{/id}'}");
+        receive(rule, "{'id': 7}");
+
+        problems.clear();
+        receive(rule, "{}");
+
+        assertThat(problems.list().getFirst().text()).startsWith("finds no entity");
+    }
+
+    private void receive(PublishRule rule, String payload) {
+        var message = new DeviceMessage("gps", UTF_8.encode(payload.replace('\'', '"')), "c", "", now.toEpochMilli());
+        problems.noteValues(
+                "gps",
+                "gps",
+                "c",
+                null,
+                Objects.requireNonNull(rule.match(message)).metadata(),
+                value -> false);
     }
 
     @Test

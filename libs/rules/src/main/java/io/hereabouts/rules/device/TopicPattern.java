@@ -2,6 +2,7 @@ package io.hereabouts.rules.device;
 
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +29,12 @@ public final class TopicPattern {
      *
      * @param text the literal text, or the variable's name; empty for {@code +} and {@code #}
      */
-    private record Level(Kind kind, String text) {}
+    private record Level(Kind kind, String text) {
+
+        boolean isVariableLength() {
+            return kind == Kind.MANY || kind == Kind.ANY_REST;
+        }
+    }
 
     private final String source;
     private final List<Level> levels = new ArrayList<>();
@@ -44,10 +50,7 @@ public final class TopicPattern {
         for (String level : source.split("/", -1)) {
             levels.add(level(level));
         }
-        if (levels.stream()
-                        .filter(level -> level.kind() == Kind.MANY || level.kind() == Kind.ANY_REST)
-                        .count()
-                > 1) {
+        if (levels.stream().filter(Level::isVariableLength).count() > 1) {
             throw new IllegalArgumentException("expected at most one {name...} or #");
         }
     }
@@ -112,6 +115,42 @@ public final class TopicPattern {
             from = end + 1;
         }
         return from > topic.length() ? values : null;
+    }
+
+    /**
+     * Returns whether this pattern is certain to match every message that another one matches.
+     *
+     * @param bound the variables that match only one value, which is the same for both patterns
+     */
+    boolean covers(TopicPattern other, List<String> bound) {
+        // A wildcard of variable length behaves the same for all lengths that exceed this pattern.
+        int longest = other.levels.stream().anyMatch(Level::isVariableLength) ? levels.size() + 1 : 1;
+        int shortest = other.levels.getLast().kind() == Kind.ANY_REST && other.levels.size() > 1 ? 0 : 1;
+        for (int length = shortest; length <= longest; length++) {
+            List<String> values = match(other.example(length, bound));
+            if (values == null
+                    || bound.stream()
+                            .anyMatch(name -> indexOf(name) >= 0
+                                    && !values.get(indexOf(name)).equals("{" + name + "}"))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns a topic name in which each wildcard has a value that no literal level can equal.
+     *
+     * @param length the number of levels for the wildcard of variable length
+     */
+    private String example(int length, List<String> bound) {
+        List<String> example = new ArrayList<>();
+        for (Level level : levels) {
+            String wildcard = bound.contains(level.text()) ? "{" + level.text() + "}" : "+";
+            example.addAll(Collections.nCopies(
+                    level.isVariableLength() ? length : 1, level.kind() == Kind.LITERAL ? level.text() : wildcard));
+        }
+        return String.join("/", example);
     }
 
     private static int endOfLevel(String topic, int from) {

@@ -1,6 +1,7 @@
 package io.hereabouts.rules.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
@@ -65,7 +66,7 @@ public final class RulesMonitor implements AutoCloseable {
         this.edgeTimeout = edgeTimeout;
     }
 
-    /** Returns the running processes, and what the trackers report about the rules of a version. */
+    /** Returns the running processes, and the problems and the webhooks of a version of the rules. */
     public RulesStatus status(RulesVersion version) throws InterruptedException {
         Map<String, Long> webhooks = version.webhooks();
         return ask(open -> {
@@ -149,7 +150,8 @@ public final class RulesMonitor implements AutoCloseable {
     }
 
     private static List<RuleProblem> problems(RulesVersion version, List<TrackerStatus> trackers) {
-        Set<RuleProblem> problems = new LinkedHashSet<>();
+        Set<RuleProblem> problems =
+                new LinkedHashSet<>(version.json().map(CoveredRules::in).orElse(List.of()));
         if (trackers.stream().anyMatch(tracker -> !tracker.problems().isEmpty())) {
             version.json()
                     .ifPresent(document -> document.forEachEntry((key, rules) -> {

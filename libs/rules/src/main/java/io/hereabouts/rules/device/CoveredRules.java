@@ -1,0 +1,43 @@
+package io.hereabouts.rules.device;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.schemas.status.RuleProblem;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the publish rules that never apply, because one earlier rule matches all their messages. Such a document is
+ * still valid, because earlier releases have stored it. Stateless.
+ */
+public final class CoveredRules {
+
+    private static final List<String> BOUND = List.of("clientid", "username");
+
+    private CoveredRules() {}
+
+    /**
+     * Returns a problem for each such rule, in the order of the document. Returns none if the document has an
+     * invalid topic pattern. Takes time quadratic in the number of publish rules.
+     */
+    public static List<RuleProblem> in(JsonNode document) {
+        List<TopicPattern> earlier = new ArrayList<>();
+        List<RuleProblem> problems = new ArrayList<>();
+        try {
+            for (JsonNode rule : document.path("publish")) {
+                TopicPattern pattern = new TopicPattern(rule.path("topic").asText());
+                earlier.stream()
+                        .filter(first -> first.covers(pattern, BOUND))
+                        .findFirst()
+                        .ifPresent(first -> problems.add(new RuleProblem(
+                                "publish",
+                                pattern.toString(),
+                                "never applies, because the earlier rule " + first
+                                        + " matches all its topic names; move it above that rule")));
+                earlier.add(pattern);
+            }
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+        return problems;
+    }
+}
