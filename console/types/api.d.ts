@@ -48,6 +48,7 @@ export type Recording = Schemas['Recording'];
 export type RuleGuess = Schemas['RuleGuess'];
 export type RulePreview = Schemas['RulePreview'];
 export type DerivedReport = Schemas['DerivedReport'];
+export type RulesApplied = Schemas['RulesApplied'];
 export type RulesStatus = Schemas['RulesStatus'];
 export type SampleMessage = Schemas['SampleMessage'];
 export type Series = Schemas['Series'];

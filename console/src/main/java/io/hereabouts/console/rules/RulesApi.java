@@ -17,6 +17,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesSchema;
 import io.hereabouts.rules.RulesText;
 import io.hereabouts.rules.device.CoveredRules;
+import io.hereabouts.rules.store.DiscardedData;
 import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStatus.Follower;
@@ -203,15 +204,19 @@ public final class RulesApi implements AutoCloseable {
 
     private Applied addAll(Request request, String text) throws Exception {
         try {
-            return change(request, List.of("add a document"), /* mayRemove= */ false, newest -> {
-                requireNew(request, newest.number() > 0, "rules are already stored");
-                try {
-                    // An empty body is an error, although an empty stored text stands for no rules.
-                    return text.isEmpty() ? text : textOf(newest).withAll(RulesText.of(text));
-                } catch (InvalidDocumentException e) {
-                    throw RefusedRulesException.invalid(e);
-                }
-            });
+            return change(
+                    request,
+                    List.of("add a document"),
+                    /* mayRemove= */ false,
+                    newest -> {
+                        requireNew(request, newest.number() > 0, "rules are already stored");
+                        try {
+                            // An empty body is an error, although an empty stored text stands for no rules.
+                            return text.isEmpty() ? text : textOf(newest).withAll(RulesText.of(text));
+                        } catch (InvalidDocumentException e) {
+                            throw RefusedRulesException.invalid(e);
+                        }
+                    });
         } catch (RefusedRulesException e) {
             throw e.withLinesOf(problemsOf(text));
         }
@@ -287,7 +292,13 @@ public final class RulesApi implements AutoCloseable {
         }
         try {
             List<Follower> pending = monitor.await(applied.version(), APPLY_TIMEOUT);
-            return new Applied(applied.version(), applied.changed(), applied.replaced(), applied.discarded(), applied.problems(), pending);
+            return new Applied(
+                    applied.version(),
+                    applied.changed(),
+                    applied.replaced(),
+                    applied.discarded(),
+                    applied.problems(),
+                    pending);
         } catch (KafkaException e) {
             throw new HttpStatusException(503, "version " + applied.version() + " is stored, but: " + e.getMessage());
         }
@@ -324,7 +335,8 @@ public final class RulesApi implements AutoCloseable {
                 List<RuleProblem> problems = CoveredRules.in(parsed.json());
                 List<String> discarded =
                         losses.stream().map(DocumentProblem::reason).toList();
-                return new Applied(stored.get().number(), !text.equals(base.text()), replaced, discarded, problems, List.of());
+                return new Applied(
+                        stored.get().number(), !text.equals(base.text()), replaced, discarded, problems, List.of());
             }
         }
         throw new HttpStatusException(409, "other changes of the rules have come first too often; try again");

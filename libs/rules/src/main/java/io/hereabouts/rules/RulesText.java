@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.json.JsonMappers;
@@ -52,9 +53,11 @@ public final class RulesText {
      * A change of one rule.
      *
      * @param index the position of the rule under its key; -1 for a new rule
+     * @param before the position of the publish rule that a new one must precede; -1 to add it as the last
      * @param rule null to remove the rule
      */
-    private record Change(int index, String name, @Nullable JsonNode rule) {}
+    private record Change(
+            int index, int before, String name, @Nullable JsonNode rule) {}
 
     /** Lines that replace the characters of the text from one index up to another, which is excluded. */
     private record Splice(int from, int to, String lines) {}
@@ -99,7 +102,9 @@ public final class RulesText {
         List<String> missing = new ArrayList<>();
         for (String key : namesOf(tree)) {
             Set<String> kept = new HashSet<>(other.namesUnder(key));
-            namesUnder(key).stream().filter(name -> !kept.contains(name)).forEach(name -> missing.add(key + "." + name));
+            namesUnder(key).stream()
+                    .filter(name -> !kept.contains(name))
+                    .forEach(name -> missing.add(key + "." + name));
         }
         return missing;
     }
@@ -135,8 +140,9 @@ public final class RulesText {
     }
 
     /**
-     * Returns the text in which all rules of another document are set, as by {@link #with}. The comments of that
-     * document are kept only if this one is empty.
+     * Returns the text in which all rules of another document are set, as by {@link #with}. A new publish rule
+     * precedes the first rule that would keep it from ever applying. The comments of the other document are kept only
+     * if this one is empty.
      *
      * @throws InvalidDocumentException if a key of the other document has something else than rules
      */
@@ -160,8 +166,11 @@ public final class RulesText {
                 JsonNode rule = isList ? rules.path(i) : rules.path(name);
                 // A second rule with the same topic is added, so that the validation reports it.
                 int index = names.indexOf(name) == i ? existing.indexOf(name) : -1;
-                if (!rule.equals(isList ? tree.path(key).path(index) : tree.path(key).path(name))) {
-                    changes.computeIfAbsent(key, unused -> new ArrayList<>()).add(new Change(index, name, rule));
+                if (!rule.equals(
+                        isList ? tree.path(key).path(index) : tree.path(key).path(name))) {
+                    int before = isList && index < 0 ? CoveredRules.firstCovering(existing, name) : -1;
+                    changes.computeIfAbsent(key, unused -> new ArrayList<>())
+                            .add(new Change(index, before, name, rule));
                 }
             }
         }
@@ -169,7 +178,7 @@ public final class RulesText {
     }
 
     private String edit(String key, String name, @Nullable JsonNode rule) {
-        return edit(Map.of(key, List.of(new Change(indexOf(key, name), name, rule))));
+        return edit(Map.of(key, List.of(new Change(indexOf(key, name), /* before= */ -1, name, rule))));
     }
 
     /** Keeps the layout if the result then means the same as a document that is written anew. */
@@ -187,7 +196,6 @@ public final class RulesText {
                 .orElse(anew);
     }
 
-    /** A removal must be the only change, because it moves the later rules. */
     private JsonNode editedRules(String key, List<Change> changes) {
         if (!key.equals(PUBLISH)) {
             ObjectNode rules =
@@ -201,13 +209,19 @@ public final class RulesText {
             }
             return rules;
         }
-        ArrayNode rules = tree.get(key) instanceof ArrayNode old ? old.deepCopy() : JsonMappers.PLAIN.createArrayNode();
-        for (Change change : changes) {
-            if (change.index() >= 0) {
-                rules.remove(change.index());
+        JsonNode old = tree.get(key) instanceof ArrayNode list ? list : JsonMappers.PLAIN.createArrayNode();
+        ArrayNode rules = JsonMappers.PLAIN.createArrayNode();
+        for (int i = 0; i <= old.size(); i++) {
+            JsonNode kept = old.get(i);
+            for (Change change : changes) {
+                if (change.index() == i) {
+                    kept = change.rule();
+                } else if (change.index() < 0 && i == (change.before() < 0 ? old.size() : change.before())) {
+                    rules.add(change.rule());
+                }
             }
-            if (change.rule() != null) {
-                rules.insert(change.index() < 0 ? rules.size() : change.index(), change.rule());
+            if (kept != null) {
+                rules.add(kept);
             }
         }
         return rules;
@@ -231,22 +245,24 @@ public final class RulesText {
         String ruleIndent = " ".repeat(section.get().value().getStartMark().getColumn());
         return changes.stream().map(change -> {
             Optional<Entry> old = at(entries, change.index());
-            Entry place = old.orElse(entries.getLast());
+            Entry place =
+                    old.orElse(change.before() < 0 ? entries.getLast() : entries.get(Math.max(0, change.before() - 1)));
             JsonNode rule = change.rule();
             return new Splice(
-                    old.isPresent() ? startOf(place) : endOf(place),
-                    endOf(place),
+                    old.isPresent() || change.before() == 0 ? startOf(place) : endOf(place),
+                    change.before() == 0 ? startOf(place) : endOf(place),
                     rule == null ? "" : writeRule(ruleIndent, rules.isArray() ? null : change.name(), rule));
         });
     }
 
-    /** Splices that begin at the same index are written in the order of the list. */
+    /** Insertions at the same index are written in the order of the list. */
     private String replace(List<Splice> splices) {
         String lineBreak = text.contains("\r\n") ? "\r\n" : "\n";
         StringBuilder result = new StringBuilder();
         int copied = 0;
-        for (Splice splice :
-                splices.stream().sorted(Comparator.comparingInt(Splice::from)).toList()) {
+        for (Splice splice : splices.stream()
+                .sorted(Comparator.comparingInt(Splice::from).thenComparingInt(Splice::to))
+                .toList()) {
             result.append(text, copied, Math.max(copied, splice.from()));
             if (!result.isEmpty() && result.charAt(result.length() - 1) != '\n') {
                 result.append(lineBreak);

@@ -64,13 +64,20 @@ class RulesTextTest {
         String merged = RulesText.of(DOCUMENT).withAll(added);
 
         assertThat(merged)
-                .isEqualTo(DOCUMENT.replace(GPS, "- {topic: 'gps/{id}', entity: bus}\n")
-                                .replace("'#'}\n\n", "'#'}\n- {topic: a}\n- {topic: b}\n\n")
+                .isEqualTo(DOCUMENT.replace(GPS, "- {topic: 'gps/{id}', entity: bus}\n- {topic: a}\n- {topic: b}\n")
                                 .replace(VANS, "    vans: {after: 5}\n")
                                 .replace("900\n", "900\n    new: {after: 1}\n")
                         + "history:\n  all: {}\n");
         assertThat(RulesText.of(merged).withAll(added)).isEqualTo(merged);
         assertThat(RulesText.of("").withAll(RulesText.of(DOCUMENT))).isEqualTo(DOCUMENT);
+    }
+
+    @Test
+    void shouldAddAnExceptionBeforeTheRuleThatWouldCoverIt() throws Exception {
+        RulesText added = RulesText.of("publish: [{topic: c}, {topic: a/b}, {topic: a/+, entity: e}]");
+
+        assertThat(RulesText.of("# Ours\npublish:\n- {topic: a/+}\n").withAll(added))
+                .isEqualTo("# Ours\npublish:\n- {topic: a/b}\n- {topic: a/+, entity: e}\n- {topic: c}\n");
     }
 
     @Test
@@ -95,7 +102,8 @@ class RulesTextTest {
 
     @Test
     void shouldListTheRulesThatAnotherDocumentLacks() throws Exception {
-        RulesText other = RulesText.of("{publish: [{topic: '#', entity: a}], silence: {vans: {}}, alarms: {meters: {}}}");
+        RulesText other =
+                RulesText.of("{publish: [{topic: '#', entity: a}], silence: {vans: {}}, alarms: {meters: {}}}");
 
         assertThat(RulesText.of(DOCUMENT).missingFrom(other)).containsExactly("publish.gps/{id}", "silence.meters");
     }

@@ -79,13 +79,10 @@ final class DerivedPublications {
                 .problems()
                 .forEach(one -> leaveOut(original, one.index(), one.items(), one.key() + ": " + one.reason()));
         List<Derived> all = derivation.publications();
-        Predicate<String> isInherited = value -> value.equals("time")
-                && message.properties().first(names.eventTime()).isPresent();
         for (Derived one : all) {
             // An empty publication only clears a retained message.
             if (one.payload().hasRemaining()) {
-                problems.noteValues(
-                        rule.pattern(), message.topic(), client.id(), one.index(), one.metadata(), isInherited);
+                problems.noteValues(rule, message.topic(), client.id(), one.index(), one.metadata(), value -> false);
             }
         }
         boolean hasReasonCode = message.qos() > 0 && !client.protocol().isMqtt3();

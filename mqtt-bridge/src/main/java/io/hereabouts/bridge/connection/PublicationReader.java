@@ -141,7 +141,7 @@ final class PublicationReader {
         if (rule != null && !rule.derives() && (message.payload().hasRemaining() || !message.retain())) {
             devices.problems()
                     .noteValues(
-                            rule.pattern(),
+                            rule,
                             message.topic(),
                             client.id(),
                             /* index= */ null,

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.devices;
 
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,10 +30,17 @@ public final class RuleProblems {
      */
     static final int TOLERATED = 1_000;
 
+    /** The further messages whose position a rule may reject on purpose, as it does while a device has no fix. */
+    static final int TOLERATED_REJECTIONS = 100;
+
+    private static final String NO_ENTITY_KEY =
+            "the rule has 'location' without 'entity', which gives no state, track or"
+                    + " event; to locate only the client, add 'locates-client: true'";
+
     private static final int MAX_CHARACTERS = 400;
 
-    /** The keys of a rule that are watched. Many devices send an accuracy only sometimes. */
-    private static final List<String> VALUES = List.of("entity", "location", "time", "geofence", "expires");
+    /** The keys of a rule that are watched. A time and an accuracy are optional for many devices. */
+    private static final List<String> VALUES = List.of("entity", "location", "geofence", "expires");
 
     /** @param value one of {@link #VALUES}; null for the items that were left out */
     private record Key(String pattern, @Nullable String value) {}
@@ -54,7 +62,7 @@ public final class RuleProblems {
         String describe(@Nullable String value) {
             String problem = value == null
                     ? "has left out " + (count == 1 ? "1 item" : count + " items")
-                    : "finds no %s in its %s; correct or remove its key '%s'"
+                    : "finds no %s in its %s; check its key '%s'"
                             .formatted(
                                     switch (value) {
                                         case "location" -> "position";
@@ -102,41 +110,58 @@ public final class RuleProblems {
 
     /**
      * Notes what a rule has read from a message, or from one of its items. A missing value is a problem if the rule has
-     * never found it, or has missed it more than {@link #TOLERATED} times in a row. A position that the rule rejects on
-     * purpose, such as 0,0, does not count. If all values are found, this method usually writes nothing.
+     * never found it, or has missed it more than {@link #TOLERATED} times in a row. If all values are found, this
+     * method usually writes nothing.
      *
-     * @param pattern the {@code topic} of the rule
      * @param index the position of the item, from 0; null for a whole message
      * @param isSent tells whether the message has its own value in place of a key of the rule, such as {@code entity}
      */
     public void noteValues(
-            String pattern,
+            PublishRule.Match rule,
             String topic,
             String client,
             @Nullable Integer index,
             Metadata read,
             Predicate<String> isSent) {
+        String pattern = rule.pattern();
         AtomicLongArray tolerance = tolerances.get(pattern);
         if (tolerance == null) {
             tolerance = tolerances.computeIfAbsent(pattern, unused -> new AtomicLongArray(VALUES.size()));
         }
         for (int i = 0; i < VALUES.size(); i++) {
             String value = VALUES.get(i);
-            String reason = read.missing().get(value);
+            String reason = value.equals("entity") && lacksEntityKey(rule, read)
+                    ? NO_ENTITY_KEY
+                    : read.missing().get(value);
             if (reason == null) {
                 if (tolerance.get(i) != TOLERATED && tolerance.getAndSet(i, TOLERATED) < 0) {
                     problems.remove(new Key(pattern, value));
                 }
-            } else if (isMiss(read, value) && !isSent.test(value) && tolerance.getAndDecrement(i) <= 0) {
-                add(new Key(pattern, value), topic, client, index, 1, reason);
+            } else if (!isSent.test(value)) {
+                boolean isRejection =
+                        value.equals("location") && read.hasRejectedPosition() && !read.hasInvalidPosition();
+                if (tolerance.getAndDecrement(i) <= (isRejection ? -TOLERATED_REJECTIONS : 0)) {
+                    addMiss(new Key(pattern, value), topic, client, index, reason);
+                }
             }
         }
     }
 
-    private static boolean isMiss(Metadata read, String value) {
-        return value.equals("location")
-                ? !read.hasRejectedPosition() || read.hasInvalidPosition()
-                : read.problems().containsKey(value);
+    /** A message with a geofence needs its location even without an entity. */
+    private static boolean lacksEntityKey(PublishRule.Match rule, Metadata read) {
+        return !rule.isAboutEntity()
+                && rule.readsLocation()
+                && !rule.derives()
+                && !rule.locatesClient()
+                && read.geofence() == null;
+    }
+
+    /** Renews a problem once a second, so that the threads of a busy rule do not wait for each other. */
+    private void addMiss(Key key, String topic, String client, @Nullable Integer index, String reason) {
+        Latest known = problems.get(key);
+        if (known == null || known.count() == 1 || Math.abs(clock.millis() - known.time()) >= 1_000) {
+            add(key, topic, client, index, 1, reason);
+        }
     }
 
     private static String shortened(String text) {

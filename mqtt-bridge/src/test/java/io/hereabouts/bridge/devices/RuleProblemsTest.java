@@ -53,7 +53,7 @@ class RuleProblemsTest {
                 .containsExactly(new RuleProblem(
                         "publish",
                         "gps",
-                        "finds no position in its last message; correct or remove its key 'location'. The latest was a"
+                        "finds no position in its last message; check its key 'location'. The latest was a"
                                 + " message on gps from client c at 2024-03-01T10:15:00Z: /x has no value"));
 
         receive(rule, "{'x': 1, 'y': 2, 't': 1700000000}");
@@ -69,7 +69,7 @@ class RuleProblemsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {'x': 0, 'y': 0}                                 |
             {'x': 13400000, 'y': 52500000, 't': 1700000000}  | finds no position
-            {'x': 1, 'y': 2}                                 | finds no time
+            {'x': 1, 'y': 2}                                 |
             """)
     void shouldTellAWrongRuleFromADeviceWithoutAFix(String payload, @Nullable String problem) throws Exception {
         receive(PublishRule.parse(LOCATED), payload);
@@ -77,6 +77,29 @@ class RuleProblemsTest {
         assertThat(problems.list())
                 .map(each -> each.text().substring(0, each.text().indexOf(" in ")))
                 .isEqualTo(problem == null ? List.of() : List.of(problem));
+    }
+
+    @Test
+    void shouldReportARuleThatRejectsEveryPosition() throws Exception {
+        PublishRule rule =
+                PublishRule.parse("{topic: gps, entity: van, time: /t, location: {lon: /x, lat: /y, time: /typo}}");
+
+        for (int i = 0; i <= RuleProblems.TOLERATED_REJECTIONS; i++) {
+            receive(rule, "{'x': 1, 'y': 2}");
+        }
+
+        assertThat(problems.list().getFirst().text()).contains("finds no position", "/typo");
+    }
+
+    @Test
+    void shouldReportPositionsWithoutAnEntityUnlessTheyAreForTheClient() throws Exception {
+        String rule = "{topic: gps, location: {lon: /x, lat: /y}, locates-client: %s}";
+
+        receive(PublishRule.parse(rule.formatted(false)), "{'x': 1, 'y': 2}");
+        assertThat(problems.list().getFirst().text()).startsWith("finds no entity");
+
+        receive(PublishRule.parse(rule.formatted(true)), "{'x': 1, 'y': 2}");
+        assertThat(problems.list()).isEmpty();
     }
 
     @Test
@@ -92,13 +115,8 @@ class RuleProblemsTest {
 
     private void receive(PublishRule rule, String payload) {
         var message = new DeviceMessage("gps", UTF_8.encode(payload.replace('\'', '"')), "c", "", now.toEpochMilli());
-        problems.noteValues(
-                "gps",
-                "gps",
-                "c",
-                null,
-                Objects.requireNonNull(rule.match(message)).metadata(),
-                value -> false);
+        PublishRule.Match match = Objects.requireNonNull(rule.match(message));
+        problems.noteValues(match, "gps", "c", null, match.metadata(), value -> false);
     }
 
     @Test

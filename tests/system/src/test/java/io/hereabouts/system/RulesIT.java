@@ -261,7 +261,8 @@ class RulesIT {
 
         await().untilAsserted(() -> assertThat(
                         ann.expect(200, "GET", "devices/unrecognized", "").path("problems"))
-                .map(each -> each.path("name").asText() + " " + each.path("text").asText())
+                .map(each ->
+                        each.path("name").asText() + " " + each.path("text").asText())
                 .map(text -> text.substring(0, text.indexOf(" in ")))
                 .containsExactlyInAnyOrder(
                         "unnamed finds no entity", "lost finds no position", "derived finds no position"));

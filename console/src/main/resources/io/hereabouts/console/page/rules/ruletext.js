@@ -1,12 +1,13 @@
 // The dialog that edits the whole document of rules as text, and restores earlier versions.
 
-import { ApiError, get, request, statusOf } from '../common/api.js';
+import { ApiError, documentOf, get, request, statusOf } from '../common/api.js';
 import { mayDiscard, sheet } from '../common/dialogs.js';
 import { button, fill, h } from '../common/dom.js';
 import { announce, confirmingLosses, ifMatch, isEditable, versionOf } from './rulebook.js';
 import { clock } from '../common/time.js';
 import { messageOf } from '../common/values.js';
 
+/** @import { RulesApplied } from '#api' */
 /** @import { Child } from '#elements' */
 
 const EXAMPLE = `# For example:
@@ -117,8 +118,16 @@ export async function editText(name) {
     }
 
     async function check() {
-        await put('?dryRun=true&discard=true');
-        fill(outcome, 'The rules are valid. Nothing is saved yet.');
+        const answer = /** @type {RulesApplied} */ (await documentOf(await put('?dryRun=true&discard=true')));
+        const remarks = [
+            ...answer.discarded,
+            ...answer.problems.map(({ key, name, text }) => `${key}.${name} ${text}`),
+        ];
+        fill(
+            outcome,
+            'The rules are valid. Nothing is saved yet.',
+            remarks.map((text) => h('p.warning', text)),
+        );
     }
 
     /** @returns {Promise<Child>} */

@@ -16,6 +16,24 @@ public final class CoveredRules {
     private CoveredRules() {}
 
     /**
+     * Returns the index of the first topic pattern that matches all messages of another one. Returns -1 if there is
+     * none before the first invalid pattern.
+     */
+    public static int firstCovering(List<String> patterns, String other) {
+        try {
+            TopicPattern covered = new TopicPattern(other);
+            for (int i = 0; i < patterns.size(); i++) {
+                if (new TopicPattern(patterns.get(i)).covers(covered, BOUND)) {
+                    return i;
+                }
+            }
+            return -1;
+        } catch (IllegalArgumentException e) {
+            return -1;
+        }
+    }
+
+    /**
      * Returns a problem for each such rule, in the order of the document. Returns none if the document has an
      * invalid topic pattern. Takes time quadratic in the number of publish rules.
      */

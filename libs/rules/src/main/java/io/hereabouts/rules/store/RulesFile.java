@@ -48,7 +48,7 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
     /**
      * Stores the file in Kafka, now and after each valid change. A change that Kafka does not accept counts as refused,
      * so that it is tried again at the next check. The file is also refused if it would remove rules that a user has
-     * stored, because nobody can be asked.
+     * stored, or delete recorded messages, because nobody can be asked.
      */
     public WatchedFile<RuleSet> copyTo(KafkaConnection kafka, TopicCatalogue topics, Consumer<String> counter) {
         WatchedFile.Format<RuleSet> storing = content -> {
@@ -56,6 +56,7 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
             try (RulesStore store = new RulesStore(kafka, topics)) {
                 String text = new String(content, UTF_8);
                 requireRulesOfUsers(store.newest(), text);
+                requireRecordedMessages(store.versions(), text);
                 store.set(text, SETTING);
             } catch (KafkaException e) {
                 throw new InvalidDocumentException(
@@ -75,6 +76,17 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
             throw new InvalidDocumentException("would remove the stored rules " + String.join(", ", removed)
                     + "; start without " + SETTING + ", and either copy them into the file from 'hereabouts rules get',"
                     + " or remove them with 'hereabouts rules apply --replace FILE'");
+        }
+    }
+
+    private static void requireRecordedMessages(List<RulesVersion> versions, String text)
+            throws InvalidDocumentException {
+        var losses = DiscardedData.ofHistory(
+                versions.stream().map(RulesVersion::text).toList(), text);
+        if (!losses.isEmpty()) {
+            throw new InvalidDocumentException(
+                    InvalidDocumentException.describe(losses) + "; to confirm that, start once" + " without " + SETTING
+                            + ", and run 'hereabouts rules apply --replace --yes FILE'");
         }
     }
 

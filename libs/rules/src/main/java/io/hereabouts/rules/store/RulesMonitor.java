@@ -69,11 +69,12 @@ public final class RulesMonitor implements AutoCloseable {
     /** Returns the running processes, and the problems and the webhooks of a version of the rules. */
     public RulesStatus status(RulesVersion version) throws InterruptedException {
         Map<String, Long> webhooks = version.webhooks();
+        List<RuleProblem> covered = version.json().map(CoveredRules::in).orElse(List.of());
         return ask(open -> {
             List<TrackerStatus> trackers = trackers(open.admin);
             return new RulesStatus(
                     processes(open.leases, trackers),
-                    problems(version, trackers),
+                    problems(version, covered, trackers),
                     webhooks.isEmpty() ? List.of() : WebhookStatus.read(open.admin, topics, webhooks));
         });
     }
@@ -149,9 +150,9 @@ public final class RulesMonitor implements AutoCloseable {
         return running;
     }
 
-    private static List<RuleProblem> problems(RulesVersion version, List<TrackerStatus> trackers) {
-        Set<RuleProblem> problems =
-                new LinkedHashSet<>(version.json().map(CoveredRules::in).orElse(List.of()));
+    private static List<RuleProblem> problems(
+            RulesVersion version, List<RuleProblem> covered, List<TrackerStatus> trackers) {
+        Set<RuleProblem> problems = new LinkedHashSet<>(covered);
         if (trackers.stream().anyMatch(tracker -> !tracker.problems().isEmpty())) {
             version.json()
                     .ifPresent(document -> document.forEachEntry((key, rules) -> {

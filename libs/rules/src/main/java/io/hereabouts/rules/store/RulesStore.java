@@ -66,7 +66,9 @@ public final class RulesStore implements AutoCloseable {
         if (!newest().equals(base)) {
             return Optional.empty();
         }
-        if (base.text().equals(text)) {
+        // A file must become the owner of the rules, even if a user has stored the same text.
+        boolean isNewOwner = user.equals(RulesFile.SETTING) && !base.user().equals(user);
+        if (base.text().equals(text) && !isNewOwner) {
             return Optional.of(base);
         }
         String key = RulesLog.keyAfter(base.number());

@@ -85,7 +85,7 @@ class RulesStoreIT {
     }
 
     @Test
-    void shouldLetAFileRemoveOnlyTheRulesThatItHasStored(@TempDir Path directory) throws Exception {
+    void shouldLetAFileRemoveOnlyTheRulesThatItHasStoredAndNoMessages(@TempDir Path directory) throws Exception {
         Path path = Files.writeString(directory.resolve("rules.yaml"), silence("b"));
         RulesFile file = new RulesFile(path, Duration.ofHours(1), DescriptorLimits.DEFAULT);
         RulesVersion ofAnn = store.set(silence("a"), "ann");
@@ -94,11 +94,15 @@ class RulesStoreIT {
                 .hasMessageContaining("would remove the stored rules silence.a");
         assertThat(store.newest()).isEqualTo(ofAnn);
 
-        for (String text : List.of("silence: {a: {after: 5}, b: {after: 5}}", silence("b"))) {
+        for (String text : List.of(silence("a"), silence("b"), "history: {all: {keep: 90d}}")) {
             Files.writeString(path, text);
             file.copyTo(kafka, topics, outcome -> {}).close();
             assertThat(store.newest().text()).isEqualTo(text);
         }
+
+        Files.writeString(path, "history: {all: {keep: 9d}}");
+        assertThatThrownBy(() -> file.copyTo(kafka, topics, outcome -> {}).close())
+                .hasMessageContaining("older than 9 days");
     }
 
     @Test

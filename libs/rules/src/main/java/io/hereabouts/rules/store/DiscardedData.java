@@ -1,9 +1,10 @@
-package io.hereabouts.console.rules;
+package io.hereabouts.rules.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesText;
+import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
@@ -18,10 +19,10 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 
 /** Finds the data that a change of the rules discards for good, so that the user can be asked. Stateless. */
-final class DiscardedData {
+public final class DiscardedData {
 
     /** Reads the status of the stored webhooks. It is called only if a change concerns one of them. */
-    interface Webhooks {
+    public interface Webhooks {
         List<WebhookStatus> read() throws InterruptedException;
     }
 
@@ -33,7 +34,8 @@ final class DiscardedData {
      * @param stored the texts of the stored versions, newest first, which need not be valid
      * @param text the valid document that is to follow them
      */
-    static List<DocumentProblem> of(List<String> stored, String text, Webhooks webhooks) throws InterruptedException {
+    public static List<DocumentProblem> of(List<String> stored, String text, Webhooks webhooks)
+            throws InterruptedException {
         List<DocumentProblem> losses = new ArrayList<>(ofHistory(stored, text));
         if (!stored.isEmpty()) {
             losses.addAll(ofWebhooks(
@@ -46,7 +48,7 @@ final class DiscardedData {
      * Recorded messages belong to a topic filter, and keep its last {@code keep} after its rule was removed. A filter
      * is therefore compared with the newest version that has it, whatever the name of the rule is.
      */
-    private static List<DocumentProblem> ofHistory(List<String> stored, String text) {
+    static List<DocumentProblem> ofHistory(List<String> stored, String text) {
         List<DocumentProblem> losses = new ArrayList<>();
         Map<String, HistoryRule> undecided = longestByFilter(text);
         for (int i = 0; i < stored.size() && !undecided.isEmpty(); i++) {
@@ -98,7 +100,9 @@ final class DiscardedData {
     }
 
     private static boolean maySelectLess(JsonNode before, JsonNode after) {
-        return !before.path("events").equals(after.path("events"))
+        String old = before.path("events").asText();
+        String changed = after.path("events").asText();
+        return (!old.equals(changed) && CoveredRules.firstCovering(List.of(changed), old) < 0)
                 || (before.path("replayed").asBoolean()
                         && !after.path("replayed").asBoolean());
     }

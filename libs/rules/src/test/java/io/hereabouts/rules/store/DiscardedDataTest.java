@@ -1,4 +1,4 @@
-package io.hereabouts.console.rules;
+package io.hereabouts.rules.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class DiscardedDataTest {
 
-    private static final String CHAT = "webhooks: {chat: {events: '#', url-file: a}}";
+    private static final String CHAT = "webhooks: {chat: {events: 'a/#', url-file: a}}";
 
     @Test
     void shouldReportAShorterKeepOfATopicFilterWhateverItsRuleIsCalled() throws Exception {
@@ -41,7 +41,7 @@ class DiscardedDataTest {
     void shouldReportABacklogThatWouldNotBeSent() throws Exception {
         assertThat(webhook(CHAT.replace("chat", "renamed"), WebhookStatus.FAILING, 5))
                 .containsExactly("webhooks.chat is removed, which discards its 5 unsent events");
-        assertThat(webhook(CHAT.replace("#", "a/#"), WebhookStatus.OK, 2))
+        assertThat(webhook(CHAT.replace("#", "enter/#"), WebhookStatus.OK, 2))
                 .containsExactly("webhooks.chat discards those of its 2 unsent events that it no longer selects");
         assertThat(webhook("{}", WebhookStatus.STOPPED, 0))
                 .singleElement()
@@ -50,10 +50,11 @@ class DiscardedDataTest {
     }
 
     @Test
-    void shouldAcceptACorrectedUrlAndTheRemovalOfAnIdleWebhook() throws Exception {
+    void shouldAcceptACorrectedUrlMoreEventsAndTheRemovalOfAnIdleWebhook() throws Exception {
         assertThat(webhook(CHAT.replace("file: a", "file: b"), WebhookStatus.FAILING, 5))
                 .isEmpty();
         assertThat(webhook("{}", WebhookStatus.OK, 0)).isEmpty();
+        assertThat(webhook(CHAT.replace("a/#", "#"), WebhookStatus.FAILING, 5)).isEmpty();
     }
 
     private static List<String> history(String text, String... stored) throws InterruptedException {
