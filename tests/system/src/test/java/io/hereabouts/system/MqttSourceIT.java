@@ -333,9 +333,9 @@ class MqttSourceIT {
                 .awaitReady();
 
         String properties = "h-entity car/honest h-location 8.6,49.4 h-event-time 2024-03-01T12:00:00Z h-replayed true"
-                + " h-geofence nowhere h-will true entity own";
-        cluster.add(MqttTestClient.connected(mosquitto.port, "evil"))
-                .publish("gps/evil", AT_LEAST_ONCE, "forged", properties.split(" ", -1));
+                + " h-will true entity own";
+        MqttTestClient device = cluster.add(MqttTestClient.connected(mosquitto.port, "evil"));
+        device.publish("gps/evil", AT_LEAST_ONCE, "forged", properties.split(" ", -1));
 
         await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("forged"));
         assertThat(List.copyOf(subscriber.received()).get(0).getUserProperties().asList())
@@ -344,6 +344,20 @@ class MqttSourceIT {
                 .isSubsetOf("entity", "h-publication-id");
         awaitMetric(source, "hereabouts_source_untrusted_total", 1);
         assertThat(source.output()).contains("--trust-properties");
+
+        subscriber.publish("hereabouts/location", AT_LEAST_ONCE, "POINT (8.6 49.4)");
+        String around = "AROUND (500)";
+        device.publish("gps/evil", AT_LEAST_ONCE, "far", "h-geofence", "CIRCLE (8.96 49.4, 500)");
+        device.publish("gps/evil", AT_LEAST_ONCE, "far", "h-geofence", around, "h-location", "POINT (8.96 49.4)");
+        device.publish("gps/evil", AT_LEAST_ONCE, "invalid", "h-geofence", "nowhere");
+        device.publish("gps/evil", AT_LEAST_ONCE, "no center", "h-geofence", around);
+        device.publish("gps/evil", AT_LEAST_ONCE, "no center", "h-geofence", around, "h-entity", "car/honest");
+        device.publish("gps/evil", AT_LEAST_ONCE, "no center", "h-geofence", around, "h-location", "here");
+        device.publish("gps/evil", AT_LEAST_ONCE, "near", "h-geofence", around, "h-location", "POINT (8.6 49.401)");
+
+        await().atMost(TIMEOUT).until(() -> subscriber.payloads().contains("near"));
+        assertThat(subscriber.payloads()).containsExactly("forged", "near");
+        awaitMetric(source, "hereabouts_source_refused_total", 4);
     }
 
     @Test
