@@ -137,10 +137,17 @@ final class EdgeForwarder {
             acknowledge.run();
             return SETTLED;
         }
-        Mqtt5Publish message = received.extend()
-                .qos(MqttQos.AT_LEAST_ONCE)
-                .userProperties(properties.of(received))
-                .build();
+        Mqtt5Publish message;
+        try {
+            message = received.extend()
+                    .qos(MqttQos.AT_LEAST_ONCE)
+                    .userProperties(properties.of(received))
+                    .build();
+        } catch (IllegalArgumentException e) {
+            refuse(topic, String.valueOf(e.getMessage()));
+            acknowledge.run();
+            return SETTLED;
+        }
         int size = packetSize(message);
         int limit = edge.getConfig()
                 .getConnectionConfig()
