@@ -153,11 +153,11 @@ class FeedSourceIT {
         Iterator<Fault> faults = List.of(Fault.values()).iterator();
         Map<String, String> previous = new HashMap<>();
         int changes = 0;
-        long begin = Instant.now().getEpochSecond();
         ChildProcess source = null;
         for (int poll = 0; poll < answers.size(); poll++) {
             ObjectNode answer = (ObjectNode) JSON.readTree(answers.get(poll));
-            server.serve(JSON.writeValueAsBytes(answer.put("ttl", 0).put("last_updated", begin - 100 + poll)));
+            long updated = Instant.now().getEpochSecond() - 100;
+            server.serve(JSON.writeValueAsBytes(answer.put("ttl", 0).put("last_updated", updated)));
             if (source == null) {
                 source = source().awaitReady();
             }

@@ -7,28 +7,37 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
  * An HTTP feed of a {@link Town}, whose answers a seed chooses. Its items change, lose fields, repeat unchanged,
- * vanish, return, and move between pages. All times are in seconds since 1970.
+ * vanish, return, and move between pages. Some are corrected with an earlier time, or listed again at 0,0. All
+ * times are in seconds since 1970.
  */
 final class TownFeed {
 
     /** @param time the item's own time, which only the mapping of {@link #CARS} reads */
     record Item(String entity, long time, double lon, Map<String, Integer> fields) {
 
-        private String toJson() {
+        /** Returns the item, sometimes followed by its next trip, which has no position yet. */
+        private String toListings() {
+            String nextTrip = "," + toJson(0, 0);
+            return toJson(lon, Town.LATITUDE) + (fields.size() == 1 ? nextTrip : "");
+        }
+
+        private String toJson(double x, double y) {
             return fields.entrySet().stream()
                     .map(field -> ",\"" + field.getKey() + "\":" + field.getValue())
                     .collect(Collectors.joining(
                             "",
                             "{\"id\":\"%s\",\"time\":\"%s\",\"lon\":%s,\"lat\":%s"
-                                    .formatted(entity.split("/", -1)[1], Agreement.timestamp(time), lon, Town.LATITUDE),
+                                    .formatted(entity.split("/", -1)[1], Agreement.timestamp(time), x, y),
                             "}"));
         }
     }
@@ -37,7 +46,7 @@ final class TownFeed {
 
         List<byte[]> bodies() {
             return pages.stream()
-                    .map(page -> page.stream().map(Item::toJson).collect(Collectors.joining(",", "{\"items\":[", "]}")))
+                    .map(page -> page.stream().map(Item::toListings).collect(Collectors.joining(",", "{\"items\":[", "]}")))
                     .map(json -> json.getBytes(UTF_8))
                     .toList();
         }
@@ -67,6 +76,12 @@ final class TownFeed {
     final String kind;
 
     private final Random random;
+    private final Random corrections;
+    private int answers;
+
+    /** The entities whose present version is a correction. */
+    private final Set<String> corrected = new HashSet<>();
+
     private final Map<Integer, Item> present = new HashMap<>();
     private final Map<Integer, Integer> absences = new HashMap<>();
 
@@ -76,6 +91,7 @@ final class TownFeed {
     TownFeed(String kind, long seed) {
         this.kind = kind;
         this.random = new Random(31 * seed + kind.hashCode());
+        this.corrections = new Random(seed);
     }
 
     boolean hasOwnTimes() {
@@ -97,6 +113,8 @@ final class TownFeed {
     Answer answer(long now) {
         List<Item> items = new ArrayList<>();
         boolean isGlitch = oneIn(12);
+        // A real source polls the last answer of a round for an unknown time, so an old version could count.
+        boolean endsRound = ++answers % (Town.ROUND / INTERVAL) == 0;
         for (int number = 0; number < LAGS.size(); number++) {
             Item item = next(number, now);
             if (absences.merge(number, -1, Integer::sum) < 0 && oneIn(10)) {
@@ -104,7 +122,7 @@ final class TownFeed {
             }
             if (isGlitch || absences.getOrDefault(number, 0) >= 0) {
                 cached.remove(item.entity());
-            } else if (hasOwnTimes() && cached.containsKey(item.entity()) && oneIn(4)) {
+            } else if (hasOwnTimes() && cached.containsKey(item.entity()) && oneIn(4) && !endsRound) {
                 items.add(cached.remove(item.entity()));
             } else {
                 items.add(item);
@@ -124,7 +142,7 @@ final class TownFeed {
     private Item next(int number, long now) {
         Item last = present.get(number);
         if (last != null && (number == 0 || (number != 1 && !oneIn(3)))) {
-            return last;
+            return number > 1 && hasOwnTimes() && corrections.nextInt(4) == 0 ? correct(number, last) : last;
         }
         Map<String, Integer> fields = new TreeMap<>();
         for (String field : List.of("load", "temp")) {
@@ -133,9 +151,22 @@ final class TownFeed {
             }
         }
         String entity = kind + "/" + number + (number == 1 ? "-" + now : "");
-        Item item = last != null && number != 1 && oneIn(3)
+        Item item = last != null && number != 1 && oneIn(3) && !corrected.contains(entity)
                 ? new Item(entity, last.time, last.lon, fields)
                 : new Item(entity, now - LAGS.get(number), STOPS.get(random.nextInt(STOPS.size())), fields);
+        corrected.remove(entity);
+        present.put(number, item);
+        return item;
+    }
+
+    /** Gives an item another temperature and a time that is a second earlier, unless it is a correction already. */
+    private Item correct(int number, Item last) {
+        if (!corrected.add(last.entity)) {
+            return last;
+        }
+        Map<String, Integer> fields = new TreeMap<>(last.fields);
+        fields.merge("temp", 1, Integer::sum);
+        Item item = new Item(last.entity, last.time - 1, last.lon, fields);
         present.put(number, item);
         return item;
     }

@@ -57,9 +57,15 @@ final class TownFeedModel {
         listed.values().forEach(item -> add(item, now));
     }
 
-    private void add(Item item, long now) {
-        Item before = shown.get(item.entity());
-        if (!item.equals(lastListed.put(item.entity(), item)) || before == null) {
+    private void add(Item listed, long now) {
+        Item before = shown.get(listed.entity());
+        boolean isRepeated = listed.equals(lastListed.put(listed.entity(), listed));
+        // An older version counts when the feed repeats it, and then has the time of the version that it corrects.
+        boolean corrects = hasOwnTimes && isRepeated && before != null && listed.time() < before.time();
+        Item item = corrects && before != null
+                ? new Item(listed.entity(), before.time(), listed.lon(), listed.fields())
+                : listed;
+        if (!isRepeated || before == null || (corrects && !item.equals(before))) {
             versions.put(item.entity(), new Version(item, now));
         }
         if (before == null || !hasOwnTimes || item.time() >= before.time()) {

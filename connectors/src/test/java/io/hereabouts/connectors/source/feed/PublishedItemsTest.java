@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PublishedItemsTest {
@@ -85,9 +86,9 @@ class PublishedItemsTest {
                 .containsExactly(tuple(1_700_000_000_000L, REFRESH, false), tuple(now, REFRESH, false));
     }
 
-    /** The feed's time lags by so many seconds. If the lag is negative, that time never changes. */
+    /** The feed's time lags by so many seconds. If the lag is negative, that time changes only every five minutes. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 15, 100, 3_600, -1})
+    @ValueSource(ints = {0, 15, 100, 300, -1})
     void shouldKeepAListedItemFreshForTheRulesAndItsTimesInOrder(int lag) throws Exception {
         useRules("""
                 silence: {quiet: {topic: 'vans/1/#', after: 45}}
@@ -99,7 +100,7 @@ class PublishedItemsTest {
         Map<String, Long> arrivals = new HashMap<>();
         for (int second = 0; second < 600; second++, now += 1_000) {
             polledAt = second % 30 == 0 ? now : polledAt;
-            lagMillis = now - (lag < 0 ? start : polledAt - 1_000L * lag);
+            lagMillis = now - (lag < 0 ? start + 300_000L * (second / 300) : polledAt - 1_000L * lag);
             FeedListing listing = listing("{id: 1}, {id: 3}, {id: 2, load: " + (polledAt - start) / 120_000 + "}");
             for (Publication each : sent(apply(listing, polledAt))) {
                 assertThat(each.getEventTime()).isGreaterThanOrEqualTo(times.getOrDefault(each.getTopic(), 0L));
@@ -111,6 +112,81 @@ class PublishedItemsTest {
             assertThat(times.get("vans/2/none")).isGreaterThan(now - 45_000);
         }
         assertThat(arrivals.get("vans/3/none")).as("no rule applies").isLessThan(now - 45_000);
+    }
+
+    @Test
+    void shouldLetItemsAgeWhileTheTimeOfTheirFeedIsOld() throws Exception {
+        long frozenAt = now - 7_200_000;
+        List<Publication> sent = new ArrayList<>();
+        for (int poll = 0; poll < 20; poll++, now += 30_000) {
+            lagMillis = now - frozenAt;
+            sent.addAll(sent(poll("{id: 1}")));
+            assertThat(published.nextRefresh(listing("{id: 1}"), freshness, now, now))
+                    .isGreaterThan(now);
+        }
+        assertThat(sent).map(Publication::getEventTime).containsExactly(frozenAt, frozenAt, frozenAt);
+
+        lagMillis = 3_600_000;
+        assertThat(sent(poll("{id: 1}"))).map(Publication::getEventTime).containsExactly(now - lagMillis);
+        lagMillis = 0;
+        assertThat(sent(poll("{id: 1}"))).map(Publication::getEventTime).containsExactly(now);
+    }
+
+    @Test
+    void shouldNotRefreshAFeedThatLagsByAnHourAtEachPoll() throws Exception {
+        lagMillis = 3_600_000;
+        int updates = 0;
+        for (int poll = 0; poll < 20; poll++, now += 30_000) {
+            updates += poll("{id: 1}").updates().size();
+        }
+
+        assertThat(updates).isEqualTo(3);
+    }
+
+    @Test
+    void shouldStopRenewingItemsFiveMinutesAfterTheirFeedHasFrozen() throws Exception {
+        long frozenAt = now;
+        List<Publication> sent = new ArrayList<>();
+        for (int poll = 0; poll < 30; poll++, now += 30_000) {
+            lagMillis = now - frozenAt;
+            sent.addAll(sent(poll("{id: 1}")));
+        }
+
+        assertThat(sent).map(each -> each.getEventTime() - frozenAt).containsExactly(0L, 240_000L, 240_000L, 240_000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lon: 0, lat: 0", "lon: 0, lat: 0, t: 1800000020", "speed: 0"})
+    void shouldPreferTheListingOfAnItemThatHasAPosition(String nextTrip) throws Exception {
+        String located = "{id: 1, lon: 8, lat: 49}";
+        String other = "{id: 1, " + nextTrip + "}";
+
+        for (String vans : List.of(located + "," + other, other + "," + located)) {
+            assertThat(listing(vans).items()).hasSize(1);
+            assertThat(listing(vans).countWithoutPosition()).isZero();
+        }
+    }
+
+    /** The first version is dated so many seconds after its poll, and its correction goes back by some seconds. */
+    @ParameterizedTest
+    @CsvSource({"-10, 1, 1", "-10, 60, 2", "-10, 7200, 10", "25, 1, 1"})
+    void shouldCorrectTheStateOnceTheFeedHasKeptAnOlderVersion(int ahead, int back, int polls) throws Exception {
+        useRules("silence: {quiet: {after: 100}}");
+        long time = now / 1_000 + ahead;
+        List<Publication> sent = new ArrayList<>(sent(poll("{id: 1, t: " + time + ", speed: 30}")));
+        String corrected = "{id: 1, t: " + (time - back) + ", speed: 40}";
+
+        for (int poll = 0; poll < 20; poll++, now += 30_000) {
+            sent.addAll(sent(poll(corrected)));
+
+            assertThat(stateAfter(sent))
+                    .as("after poll " + poll)
+                    .isEqualTo("{'load':0,'speed':" + (poll < polls ? 30 : 40) + "}");
+            assertThat(poll(corrected).updates()).isEmpty();
+        }
+        assertThat(sent).as("what subscribers get").filteredOn(Publication::getRetain).hasSize(2);
+        sent.addAll(sent(poll("{id: 1, t: " + time + ", speed: 50}")));
+        assertThat(stateAfter(sent)).isEqualTo("{'load':0,'speed':50}");
     }
 
     @Test
@@ -148,12 +224,7 @@ class PublishedItemsTest {
         List<Publication> sent = new ArrayList<>(sent(poll("{id: 1, t: 1799999990}")));
         sent.addAll(sent(poll("{id: 1, t: 1799999980, speed: 30}")));
 
-        Values state = Values.NONE;
-        for (Publication each : sent) {
-            state = state.after(each.getTopic(), each.getPayload(), new Measured(each.getEventTime(), 0));
-        }
-        assertThat(UTF_8.decode(state.payloads().get(0).getPayload()).toString())
-                .isEqualTo("{\"load\":0}");
+        assertThat(stateAfter(sent)).isEqualTo("{'load':0}");
     }
 
     @Test
@@ -299,6 +370,16 @@ class PublishedItemsTest {
         byte[] page = ("{\"t\": 1, \"vans\": [" + fleet(25_001).replace("id", "\"id\"") + "]}").getBytes(UTF_8);
         assertThatThrownBy(() -> FeedListing.of(RowMapping.parseForFeed(MAPPING), List.of(page, page), Set.of(), now))
                 .hasMessageStartingWith("each: a feed may have 50000 items");
+    }
+
+    private static String stateAfter(List<Publication> sent) {
+        Values state = Values.NONE;
+        for (Publication each : sent) {
+            state = state.after(each.getTopic(), each.getPayload(), new Measured(each.getEventTime(), 0));
+        }
+        return UTF_8.decode(state.payloads().get(0).getPayload().duplicate())
+                .toString()
+                .replace('"', '\'');
     }
 
     private static String fleet(int size) {
