@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The items that one answer of an HTTP feed lists. Of several items with the same topic name and entity, the newest
- * counts. Immutable.
+ * with a position counts, or else the newest. A transit feed can list a vehicle again for its next trip. Immutable.
  *
  * @param bad the number of items that the mapping has refused
  * @param keptEntities the entities whose published items remain although the listing lacks them: those of the refused
@@ -80,7 +80,7 @@ public record FeedListing(
             Problem problem = problemOf(derived);
             if (problem == null) {
                 FeedItem item = new FeedItem(derived, mapping.retain());
-                items.put(item.key(), item);
+                items.merge(item.key(), item, FeedListing::preferred);
             } else {
                 problems.add(problem);
             }
@@ -106,6 +106,10 @@ public record FeedListing(
                     "no item has a position or a field that the mapping reads", /* hasList= */ true);
         }
         return new FeedListing(items, problems.size(), badEntities, first, derivation.areaAsPoint());
+    }
+
+    private static FeedItem preferred(FeedItem older, FeedItem newer) {
+        return newer.metadata().location() == null && older.metadata().location() != null ? older : newer;
     }
 
     /** Returns a listing that leaves the unlisted items of further entities as they are, like those of bad items. */

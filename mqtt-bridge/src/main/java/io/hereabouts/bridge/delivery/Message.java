@@ -91,7 +91,7 @@ public record Message(
 
     /** Returns whether the message only confirms an unchanged item of a feed, which subscribers already have. */
     public boolean isRefresh() {
-        return FeedMark.of(publication) == FeedMark.REFRESH;
+        return FeedMark.isRepetition(publication);
     }
 
     public boolean hasEntity() {

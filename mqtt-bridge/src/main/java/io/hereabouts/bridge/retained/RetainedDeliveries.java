@@ -192,7 +192,7 @@ final class RetainedDeliveries {
     public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
         // A message without RETAIN is recorded too, because an older retained message must not be sent after it.
         // The refresh of a feed's item is not, because subscribers do not get it.
-        if (publication.getRetain() || (!table.isEmpty() && FeedMark.of(publication) != FeedMark.REFRESH)) {
+        if (publication.getRetain() || (!table.isEmpty() && !FeedMark.isRepetition(publication))) {
             live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++liveCount);
         }
     }

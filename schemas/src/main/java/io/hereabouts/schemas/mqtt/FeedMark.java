@@ -15,7 +15,13 @@ public enum FeedMark {
     CHANGE("change"),
 
     /** The feed still lists the item, unchanged. That keeps the item fresh, but is no news for subscribers. */
-    REFRESH("refresh");
+    REFRESH("refresh"),
+
+    /**
+     * The feed has kept a version whose time had gone back. This publication repeats that version with a time that is
+     * not late. It changes the state, but subscribers already have the version.
+     */
+    CORRECTION("correction");
 
     private static final String NAME = UserPropertyNames.INTERNAL + "feed";
 
@@ -29,12 +35,19 @@ public enum FeedMark {
         return new UserProperty(NAME, value);
     }
 
+    /** Returns whether a publication repeats a version of an item that subscribers already have. */
+    public static boolean isRepetition(Publication publication) {
+        FeedMark mark = of(publication);
+        return mark != null && mark != CHANGE;
+    }
+
     /** Returns the mark of a publication; null if the publication is no item of a feed. */
     public static @Nullable FeedMark of(Publication publication) {
         if (publication.getEdge().isEmpty()) {
             for (UserProperty property : publication.getUserProperties()) {
                 if (property.getName().equals(NAME)) {
-                    return property.getValue().equals(REFRESH.value) ? REFRESH : CHANGE;
+                    String sent = property.getValue();
+                    return sent.equals(REFRESH.value) ? REFRESH : sent.equals(CORRECTION.value) ? CORRECTION : CHANGE;
                 }
             }
         }

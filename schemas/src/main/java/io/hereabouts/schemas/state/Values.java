@@ -192,7 +192,13 @@ public record Values(List<StatePayload> payloads) {
         return next != null
                 && next.getPayload() != null
                 && Reading.contentOf(next.getPayload()) == Reading.contentOf(stored.getPayload())
-                && olderFields(next).equals(olderFields(stored));
+                && olderFields(next).equals(olderFields(stored))
+                // A null for an unknown field is a change, because it keeps a late message from setting that field.
+                && datedFields(stored).containsAll(datedFields(next));
+    }
+
+    private static Set<String> datedFields(StatePayload payload) {
+        return payload.getFieldTimes().stream().map(FieldTime::getName).collect(Collectors.toSet());
     }
 
     private static Set<String> olderFields(StatePayload payload) {

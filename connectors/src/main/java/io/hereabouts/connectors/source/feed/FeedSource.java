@@ -242,6 +242,7 @@ final class FeedSource implements Connector {
         long expired = listing.items().values().stream()
                 .filter(item -> PublishedItems.hasEnded(item, poll.time))
                 .count();
+        boolean isStale = listing.items().values().stream().anyMatch(item -> ItemTimes.isOfStaleFeed(item, poll.time));
         isReported = true;
         bad.increment(listing.bad());
         polls.increment();
@@ -255,6 +256,7 @@ final class FeedSource implements Connector {
                         + (expired == 0 ? "" : ", expired " + expired)
                         + (poll.kept.isEmpty() ? "" : ", missing but kept " + poll.kept.size())
                         + (poll.answer.whyIncomplete() == null ? "" : "; the answer is incomplete")
+                        + (isStale ? "; the feed's time is old, so its items age" : "")
                         + schedule.longerTtl()
                                 .map(ttl -> "; the feed's ttl delays the next poll by " + ttl.toSeconds() + " s")
                                 .orElse(""));

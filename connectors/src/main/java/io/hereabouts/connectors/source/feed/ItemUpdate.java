@@ -20,21 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The next publication of a listed item. Times are milliseconds since 1970.
  *
- * @param last the previous publication; null for a new item
- * @param time the event time
  * @param payload the item's JSON, with {@code null} for each field that the item has lost
  * @param fields the fields that the item has, followed by those that it has lost
  * @param outdatedFields the fields that only this outdated version of the item has
  */
-record ItemUpdate(
-        FeedItem item,
-        @Nullable PublishedItem last,
-        FeedMark mark,
-        long time,
-        long newestRead,
-        String payload,
-        List<String> fields,
-        List<String> outdatedFields) {
+record ItemUpdate(ItemTimes times, FeedMark mark, String payload, List<String> fields, List<String> outdatedFields) {
 
     /**
      * The number of lost fields for which later publications repeat {@code null}. One {@code null} is not enough,
@@ -46,58 +36,50 @@ record ItemUpdate(
     private static final Interner<List<String>> FIELD_LISTS = Interners.newWeakInterner();
 
     /**
-     * Decides the time and the payload of a publication.
+     * Decides the payload of a publication.
      *
      * @param earlierFields the fields that earlier publications of the item may have set
      * @param isOnlyItem whether the entity has no other item. Otherwise no {@code null} is repeated, because it would
      *     keep hiding a field of the same name in another item.
-     * @param polledAt when the feed has last confirmed the item
-     * @param period the milliseconds after which the item is due for a refresh
      */
-    static ItemUpdate of(
-            FeedItem item,
-            FeedMark mark,
-            @Nullable PublishedItem last,
-            Collection<String> earlierFields,
-            boolean isOnlyItem,
-            long polledAt,
-            long period) {
-        long read = item.metadata().time().orElse(polledAt);
-        boolean isOutdated = last != null && mark == FeedMark.CHANGE && read < last.newestRead();
-        long time = item.hasOwnTime() || isOutdated ? read : timeOfFeed(last, mark, read, polledAt, period);
+    static ItemUpdate of(ItemTimes times, FeedMark mark, Collection<String> earlierFields, boolean isOnlyItem) {
+        FeedItem item = times.item();
         Set<String> fields = new LinkedHashSet<>(item.fieldNames());
         int present = fields.size();
         fields.addAll(earlierFields);
         List<String> all = List.copyOf(fields);
         int remembered = Math.min(all.size(), present + (isOnlyItem ? MAX_REPEATED_NULLS : 0));
         return new ItemUpdate(
-                item,
-                last,
+                times,
                 mark,
-                time,
-                Math.max(last == null ? 0 : last.newestRead(), Math.min(read, polledAt)),
                 item.payloadWithNulls(all.subList(present, all.size())),
                 FIELD_LISTS.intern(List.copyOf(all.subList(0, remembered))),
-                isOutdated && isOnlyItem
+                times.outdatedSince(mark) != 0 && isOnlyItem
                         ? all.subList(0, present).stream()
                                 .filter(name -> !earlierFields.contains(name))
                                 .toList()
                         : List.of());
     }
 
-    /**
-     * Returns the time for an item without a time of its own. Many feeds keep their time while nothing changes. A
-     * refresh therefore has the time of the poll, and so does a change that would be due for a refresh at once. No
-     * change looks older than the last refresh.
-     */
-    private static long timeOfFeed(@Nullable PublishedItem last, FeedMark mark, long read, long polledAt, long period) {
-        long time = last == null ? read : Math.max(read, Math.min(last.time() + 1, polledAt));
-        return mark == FeedMark.REFRESH || time <= polledAt - period ? polledAt : time;
+    FeedItem item() {
+        return times.item();
+    }
+
+    /** Returns the previous publication; null for a new item. */
+    @Nullable
+    PublishedItem last() {
+        return times.last();
+    }
+
+    /** Returns the event time. */
+    long time() {
+        return times.eventTime(mark);
     }
 
     /** Returns whether the item's geofence may have left a part of the area that it has covered. */
     boolean mayVacateArea() {
-        Metadata read = item.metadata();
+        PublishedItem last = last();
+        Metadata read = item().metadata();
         if (last == null || last.geofence() == null || read.geofence() == null) {
             return false;
         }
@@ -106,15 +88,16 @@ record ItemUpdate(
 
     /** Returns geofences that cover the area which the item has left. */
     List<String> vacatedGeofences(VacatedAreas areas) {
+        PublishedItem last = last();
         if (last == null || !mayVacateArea()) {
             return List.of();
         }
-        String later = requireNonNull(item.metadata().geofence());
+        String later = requireNonNull(item().metadata().geofence());
         return areas.between(requireNonNull(last.geofence()), last.location(), later, location());
     }
 
     private @Nullable Location location() {
-        ReportedLocation at = item.metadata().location();
+        ReportedLocation at = item().metadata().location();
         return at == null ? null : at.location();
     }
 
@@ -122,14 +105,15 @@ record ItemUpdate(
     PublishedItem toPublished(boolean isRetained, long now) {
         Location at = location();
         return new PublishedItem(
-                item.fingerprint(),
+                item().fingerprint(),
                 now,
-                Math.min(time, now),
-                newestRead,
+                times.newestTime(mark, now),
+                times.newestRead(),
+                times.outdatedSince(mark),
                 fields,
                 at == null ? null : at.lon(),
                 at == null ? null : at.lat(),
-                item.metadata().geofence(),
+                item().metadata().geofence(),
                 isRetained && payload.length() <= ClearedContent.MAX_BYTES ? payload : null);
     }
 }

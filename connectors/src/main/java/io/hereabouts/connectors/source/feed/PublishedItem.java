@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * milliseconds since 1970, and are 0 if version 4.1.0 did not store them.
  *
  * @param fingerprint null while a write is under way, so that the item counts as changed after a failure
- * @param time the event time of the publication
+ * @param time the newest event time of the item's publications, which the latest state has
  * @param newestRead the newest time that the mapping has read for the item
+ * @param outdatedSince the poll that has first listed this version, if the latest state has ignored the version
+ *     because its time has gone back; otherwise 0
  * @param fields the fields that the item has, followed by those that it has lost; null if they are unknown
  * @param payload null if it is unknown, is too large for {@link ClearedContent}, or is not retained
  */
@@ -23,6 +25,7 @@ record PublishedItem(
         long publishedAt,
         long time,
         long newestRead,
+        long outdatedSince,
         @Nullable List<String> fields,
         @Nullable Double lon,
         @Nullable Double lat,
@@ -39,6 +42,7 @@ record PublishedItem(
     }
 
     PublishedItem inDoubt() {
-        return new PublishedItem(null, publishedAt, time, newestRead, fields, lon, lat, geofence, payload);
+        return new PublishedItem(
+                null, publishedAt, time, newestRead, outdatedSince, fields, lon, lat, geofence, payload);
     }
 }

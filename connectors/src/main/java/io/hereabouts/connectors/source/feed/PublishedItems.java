@@ -61,24 +61,19 @@ final class PublishedItems {
         int goneBack = 0;
         for (FeedItem item : items) {
             boolean isOnlyItem = listed.count(item.key().entity()) == 1;
-            long period = freshness.periodOf(item);
             PublishedItem last = removed.remove(item.key());
+            ItemTimes times = new ItemTimes(item, last, polledAt, freshness.periodOf(item));
             if (last == null) {
-                updates.add(ItemUpdate.of(item, FeedMark.CHANGE, null, List.of(), isOnlyItem, polledAt, period));
+                updates.add(ItemUpdate.of(times, FeedMark.CHANGE, List.of(), isOnlyItem));
                 continue;
             }
             boolean hasChanged = !Objects.equals(last.fingerprint(), item.fingerprint());
-            if (hasChanged || dueAt(item, last, period, polledAt, now) <= now) {
+            FeedMark mark =
+                    hasChanged ? FeedMark.CHANGE : times.isCorrectionDue() ? FeedMark.CORRECTION : FeedMark.REFRESH;
+            if (mark != FeedMark.REFRESH || times.refreshAt(now) <= now) {
                 List<String> earlier =
                         Objects.requireNonNullElseGet(last.fields(), isOnlyItem ? assumedFields : List::of);
-                updates.add(ItemUpdate.of(
-                        item,
-                        hasChanged ? FeedMark.CHANGE : FeedMark.REFRESH,
-                        last,
-                        earlier,
-                        isOnlyItem,
-                        polledAt,
-                        period));
+                updates.add(ItemUpdate.of(times, mark, earlier, isOnlyItem));
             }
             goneBack += item.metadata().time().orElse(Long.MAX_VALUE) < last.newestRead() ? 1 : 0;
         }
@@ -105,7 +100,7 @@ final class PublishedItems {
         for (FeedItem item : listing.items().values()) {
             PublishedItem last = entries.get(item.key());
             if (last != null && !hasEnded(item, now)) {
-                next = Math.min(next, dueAt(item, last, freshness.periodOf(item), polledAt, now));
+                next = Math.min(next, new ItemTimes(item, last, polledAt, freshness.periodOf(item)).refreshAt(now));
             }
         }
         return next;
@@ -113,15 +108,5 @@ final class PublishedItems {
 
     static boolean hasEnded(FeedItem item, long now) {
         return item.metadata().expires().orElse(Long.MAX_VALUE) <= now;
-    }
-
-    /** Silence counts from the publication. The age counts from the event time, which a refresh may be able to renew. */
-    private static long dueAt(FeedItem item, PublishedItem last, long period, long polledAt, long now) {
-        if (last.publishedAt() > now) {
-            // The clock has been set back, so the item's age is unknown.
-            return now;
-        }
-        boolean isRenewable = !item.hasOwnTime() && last.time() < Math.min(polledAt, now);
-        return (isRenewable ? last.time() : last.publishedAt()) + period;
     }
 }
