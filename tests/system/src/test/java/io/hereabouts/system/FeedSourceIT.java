@@ -232,6 +232,18 @@ class FeedSourceIT {
         assertThat(driver.received())
                 .noneMatch(each -> each.getUserProperties().toString().contains("$hereabouts"));
         assertThat(warden.payloads()).singleElement(STRING).startsWith("{\"id\":2");
+
+        MqttTestClient inspector = cluster.add(MqttTestClient.connected(stack.mqttPort(), "inspector"));
+        inspector.subscribe("roads/+", AT_LEAST_ONCE, "geofence", "CIRCLE (8.65 49.4, 9000)", "detect", "enter,exit");
+        driver.publish("notes/2", AT_LEAST_ONCE, "{\"icy\":true}", "entity", "road/2");
+        eventually(() -> assertThat(inspector.received()).hasSize(2));
+        server.serve("{\"roads\": []}".getBytes(UTF_8));
+
+        eventually(() -> {
+            assertThat(values("road/", JsonNode::toString)).isEqualTo(Map.of("road/2", "{\"icy\":true}"));
+            assertThat(inspector.payloads()).last(STRING).contains("\"entity\":\"road/1\"", "removed");
+        });
+        assertThat(inspector.received()).as("two enters and one exit").hasSize(3);
     }
 
     @Test
