@@ -2,9 +2,11 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.entity.EntityStore;
+import io.hereabouts.tracker.entity.EntityTrack;
 import io.hereabouts.tracker.message.ForgetRequest;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
@@ -14,8 +16,8 @@ import java.time.Duration;
 import org.apache.kafka.streams.processor.api.Record;
 
 /**
- * Deletes entities: on request, by their id or by a prefix of it, and after {@code tracker.retention} without a
- * publication. Confined to the task's stream thread.
+ * Deletes entities: on request, by their id or by a prefix of it, with the last item of a feed, and after
+ * {@code tracker.retention} without a publication. Confined to the task's stream thread.
  */
 final class Forgetting {
 
@@ -37,12 +39,37 @@ final class Forgetting {
         this.retentionMillis = retention.toMillis();
     }
 
-    Outcome forget(Report request) {
+    Outcome forget(Report request) throws UndecodableException {
+        if (ItemRemoval.isIn(request.publication())) {
+            return removeItem(request, ItemRemoval.of(request.publication()));
+        }
         String entity = request.entity();
         store.delete(entity, store.getIfReadable(entity), request.erasesHistory());
         if (request.erasesHistory()) {
             output.erasure(entity, request.publication(), request.appendedAt());
         }
+        return Outcome.FORGOTTEN;
+    }
+
+    /** Removes what a feed has given, and deletes the entity if nobody else has published about it. */
+    private Outcome removeItem(Report request, ItemRemoval item) {
+        String entity = request.entity();
+        TrackedEntity stored = store.getIfReadable(entity);
+        if (stored != null) {
+            EntityTrack track = tracks.load(entity, stored.getOwner(), stored);
+            if (track.removeItem(item, request.appendedAt())) {
+                tracks.save(entity, stored, track);
+                if (item.last()) {
+                    output.itemRemoval(entity, request.publication(), request.appendedAt());
+                }
+                return Outcome.APPLIED;
+            }
+        }
+        if (!item.last()) {
+            return Outcome.SKIPPED;
+        }
+        store.delete(entity, stored, /* isErased= */ false);
+        output.expiry(entity, request.appendedAt());
         return Outcome.FORGOTTEN;
     }
 

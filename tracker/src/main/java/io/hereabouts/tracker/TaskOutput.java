@@ -82,7 +82,14 @@ final class TaskOutput {
         forward(TrackerTopology.EVENTS, key, Framing.encode(copy), task);
     }
 
-    /** Notifies the recorder and the edges that the state of an entity has expired. */
+    /** Tells the recorder that a feed has removed its item from an entity that remains. */
+    void itemRemoval(String entity, Publication request, long appendedAt) {
+        Publication copy =
+                Publication.newBuilder(request).setEventTime(appendedAt).build();
+        forward(TrackerTopology.EVENTS, entity, Framing.encode(copy), new RecordHeaders());
+    }
+
+    /** Notifies the recorder, the edges and the other trackers that the tracker has decided to delete an entity. */
     void expiry(String entity, long time) {
         Publication expiry = PublicationSink.command(TrackerTopics.EXPIRY_PUBLISHER, TrackerTopics.FORGET, "")
                 .setEventTime(time)

@@ -374,13 +374,19 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
                 .toList();
     }
 
-    /** Like {@link #events}, but includes the records that are meant only for the recorder. */
+    /**
+     * Like {@link #events}, but includes the records that are meant only for the recorder. Forwards expiries to the
+     * publications, as the {@link EventForwarder} does.
+     */
     public List<Publication> eventRecords() throws Exception {
         List<Publication> events = new ArrayList<>();
         for (TestRecord<String, byte[]> record : read(TOPICS.events())) {
             Publication event = Framing.decode(record.value(), Publication.class);
             if (TrackerTopics.isEvent(event.getTopic())) {
                 AsyncApi.verify(event.getTopic(), Map.of(), payload(event).toString());
+            }
+            if (TrackerTopics.isExpiry(event)) {
+                write(record.key(), record.value());
             }
             events.add(event);
         }

@@ -86,7 +86,7 @@ sealed interface Change {
             @Nullable String json)
             implements Change {}
 
-    /** A request to the tracker to forget entities, which a feed also sends for an item that it no longer lists. */
+    /** The tracker has forgotten entities, or {@linkplain Removals#keyOfItem one item} of an entity. */
     record Removal(EntityPattern entities, Instant arrived) implements Change {}
 
     /**

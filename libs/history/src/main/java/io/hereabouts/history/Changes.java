@@ -20,6 +20,7 @@ import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.Fixes;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -135,13 +136,20 @@ final class Changes {
     private static @Nullable Change removal(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)
             throws UndecodableException {
         Publication request = Framing.decode(record.value(), Publication.class);
-        if (!isFromTracker && TrackerTopics.isExpiry(request)) {
+        Instant decidedAt = Instant.ofEpochMilli(request.getEventTime());
+        if (ItemRemoval.isIn(request)) {
+            String item =
+                    Removals.keyOfItem(entityOf(record), ItemRemoval.of(request).topic());
+            return isFromTracker ? new Change.Removal(new EntityPattern(item, /* prefix= */ false), decidedAt) : null;
+        }
+        if (isFromTracker) {
+            // An expiry is forwarded to the publications, and is recorded from there.
             return null;
         }
         boolean isPrefix = Keys.isForgetPrefix(record.key());
         return new Change.Removal(
                 new EntityPattern(isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record), isPrefix),
-                Instant.ofEpochMilli(isFromTracker ? request.getEventTime() : record.timestamp()));
+                TrackerTopics.isExpiry(request) ? decidedAt : Instant.ofEpochMilli(record.timestamp()));
     }
 
     private static @Nullable Change event(ConsumerRecord<byte[], byte[]> record)

@@ -33,15 +33,20 @@ final class RecordedState {
     }
 
     void addMessage(String topic, ByteBuffer payload, @Nullable Location location, Measured measured) {
-        lastHeard = Math.max(lastHeard, measured.arrival());
-        if (location != null && (fix == null || fix.getTime() <= measured.time())) {
-            fix = new StateFix(location.lon(), location.lat(), /* accuracy= */ 0f, measured.time());
-        }
+        addWithoutValues(location, measured);
         StatePayload before = values.on(topic);
         if (!TrackerTopics.isAggregate(topic)) {
             values = values.after(topic, payload, measured);
         } else if (before == null || before.getTime() <= measured.time()) {
             values = values.replacedBy(topic, payload, measured);
+        }
+    }
+
+    /** Adds a message whose values have been removed. */
+    void addWithoutValues(@Nullable Location location, Measured measured) {
+        lastHeard = Math.max(lastHeard, measured.arrival());
+        if (location != null && (fix == null || fix.getTime() <= measured.time())) {
+            fix = new StateFix(location.lon(), location.lat(), /* accuracy= */ 0f, measured.time());
         }
     }
 

@@ -3,6 +3,7 @@ package io.hereabouts.history;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.TreeMultimap;
+import io.hereabouts.model.text.Sha256;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,14 @@ final class Removals {
     static String lastOf(String entity) {
         return "(SELECT max(CASE WHEN arrived <= ? THEN arrived END) FROM removals"
                 + " WHERE is_prefix = false AND entity = " + entity + ")";
+    }
+
+    /**
+     * Returns what stands in the place of the entity if a feed has removed an item, but the entity remains. No entity
+     * id has a control character. The topic name is hashed, because an index limits the length of its keys.
+     */
+    static String keyOfItem(String entity, String topic) {
+        return entity + '\u0001' + Sha256.shortHex(topic);
     }
 
     static void insert(Sql sql, List<Change.Removal> removals) throws SQLException {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
@@ -320,13 +321,27 @@ final class SnapshotSearch {
     }
 
     /** Adds the items in the order of their arrival, because an item can change and keep its own time. */
-    private void addItems() {
+    private void addItems() throws SQLException {
+        Map<String, Instant> itemRemovals = new HashMap<>();
+        Set<String> keys = new HashSet<>(Lists.transform(unsortedItems, SnapshotSearch::keyOf));
+        for (List<String> some : Iterables.partition(keys, ENTITIES_PER_QUERY)) {
+            itemRemovals.putAll(Removals.last(sql, some, selection.at()));
+        }
         unsortedItems.sort(Comparator.comparingLong(item -> item.measured.arrival()));
         for (Recorded item : unsortedItems) {
-            add(item);
+            Instant removed = itemRemovals.get(keyOf(item));
+            if (removed != null && item.measured.arrival() <= removed.toEpochMilli()) {
+                state(item.source).addWithoutValues(item.location, item.measured);
+            } else {
+                add(item);
+            }
             items.add(item.source.entity);
         }
         unsortedItems.clear();
+    }
+
+    private static String keyOf(Recorded item) {
+        return Removals.keyOfItem(item.source.entity, item.topic);
     }
 
     private void add(Recorded message) {

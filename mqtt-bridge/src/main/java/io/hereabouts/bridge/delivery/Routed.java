@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.Fixes;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -81,7 +82,7 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     @Nullable
     ForgottenEntities forgotten() {
         Publication request = message.publication();
-        if (!TrackerTopics.forgets(request.getTopic())) {
+        if (!TrackerTopics.forgets(request.getTopic()) || ItemRemoval.isIn(request)) {
             return null;
         }
         if (message.hasEntity()) {

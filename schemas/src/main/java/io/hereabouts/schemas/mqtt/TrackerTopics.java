@@ -19,9 +19,9 @@ public final class TrackerTopics {
     public static final String FORGET = "$hereabouts/forget";
 
     /**
-     * The publisher of a {@link #FORGET} by which a tracker reports that an entity has expired at the event time. The
-     * recorder reads the report from {@code events}, and edges get it through {@code publications}. There it can follow
-     * the return of the entity, so trackers and the recorder must ignore it.
+     * The publisher of a {@link #FORGET} by which a tracker reports that it has deleted an entity at the event time,
+     * because the entity has expired, or after an {@link ItemRemoval}. The report goes through {@code events} to
+     * {@code publications}. There it can follow the return of the entity, so it ends nothing after its event time.
      */
     public static final String EXPIRY_PUBLISHER = "$hereabouts/expiry";
 

@@ -75,6 +75,31 @@ public record Values(List<StatePayload> payloads) {
     }
 
     /**
+     * Returns the values without some fields of a topic name. The topic name is removed too, unless it has another
+     * field or a newer message.
+     *
+     * @param until fields that are newer than this time stay, in epoch milliseconds
+     */
+    public Values withoutFields(String topic, Predicate<String> isRemoved, long until) {
+        StatePayload stored = on(topic);
+        ObjectValue object = stored == null ? null : ObjectValue.of(stored);
+        boolean hasNewer = stored != null && stored.getTime() > until;
+        if (object != null) {
+            object.removeIf(field -> field.measured().time() <= until && isRemoved.test(field.name()));
+            if (hasNewer || object.fields().stream().anyMatch(field -> field.json() != null)) {
+                return with(object.toStored());
+            }
+        }
+        return hasNewer ? this : onTopics(other -> !other.equals(topic));
+    }
+
+    /** Returns whether a payload is an object that has had fields, and all of them have been removed. */
+    public static boolean hasOnlyRemovedFields(StatePayload stored) {
+        ObjectValue object = stored.getFieldTimes().isEmpty() ? null : ObjectValue.of(stored);
+        return object != null && object.fields().stream().allMatch(field -> field.json() == null);
+    }
+
+    /**
      * Returns a hash of the topic name and the field names of a message. Of two messages with the same shape, the newer
      * one hides the older one completely, so the last message of each shape is enough to compute the values.
      */

@@ -181,7 +181,8 @@ class SharedEntitiesSimulationTest {
         for (Publication record : tracker.eventRecords()) {
             if (TrackerTopics.isEvent(record.getTopic())) {
                 JsonNode event = TrackerDriver.payload(record);
-                String kind = event.path("event").asText() + " " + event.path("rule").asText();
+                String kind =
+                        event.path("event").asText() + " " + event.path("rule").asText();
                 events.add((kind + " " + event.path("reason").asText()).strip());
             }
             eventRecords.add(new ConsumerRecord<>(
@@ -217,7 +218,8 @@ class SharedEntitiesSimulationTest {
         List<String> described = new ArrayList<>();
         for (JsonNode feature : Request.JSON.readTree(Request.JSON.writeValueAsString(features))) {
             Map<String, JsonNode> fields = new TreeMap<>();
-            feature.at("/properties/payloads").forEach(each -> each.path("payload").forEachEntry(fields::put));
+            feature.at("/properties/payloads")
+                    .forEach(each -> each.path("payload").forEachEntry(fields::put));
             described.add(feature.at("/geometry/coordinates/0").asDouble() + " " + fields + " "
                     + feature.at("/properties/alarms").findValuesAsText("rule"));
         }

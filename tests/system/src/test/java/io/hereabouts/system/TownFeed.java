@@ -46,7 +46,8 @@ final class TownFeed {
 
         List<byte[]> bodies() {
             return pages.stream()
-                    .map(page -> page.stream().map(Item::toListings).collect(Collectors.joining(",", "{\"items\":[", "]}")))
+                    .map(page ->
+                            page.stream().map(Item::toListings).collect(Collectors.joining(",", "{\"items\":[", "]}")))
                     .map(json -> json.getBytes(UTF_8))
                     .toList();
         }

@@ -9,6 +9,7 @@ import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -160,6 +161,30 @@ public final class EntityTrack {
         late.endUploadEarly();
         alarms.removeTopics(topic -> true);
         where.live().exitAll();
+    }
+
+    /**
+     * Removes the values of a feed's item, and the alarms and silences that depend on them. The position and the visits
+     * stay, because the last fix is still the best that is known.
+     *
+     * @param appendedAt when Kafka stored the request
+     * @return false if the entity has ended with the item. The caller must then discard this working copy.
+     */
+    public boolean removeItem(ItemRemoval item, long appendedAt) {
+        changed = true;
+        values.remove(item);
+        if (item.last() && !values.hasOwnLiveValues()) {
+            return false;
+        }
+        if (values.live().on(item.topic()) == null) {
+            silence.stopWatching(item.topic());
+        }
+        if (item.last()) {
+            // Otherwise the feed may have raised the alarm again on the item's next topic name.
+            alarms.removeTopics(item.topic()::equals);
+        }
+        live.testState(Math.max(appendedAt, lastHeard));
+        return true;
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */

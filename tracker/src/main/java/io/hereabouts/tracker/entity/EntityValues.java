@@ -3,6 +3,7 @@ package io.hereabouts.tracker.entity;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -10,6 +11,7 @@ import io.hereabouts.tracker.message.Report;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,18 @@ final class EntityValues {
         } else {
             replayed = replayed.replacedBy(report.topic(), payload, measured);
         }
+    }
+
+    void remove(ItemRemoval item) {
+        List<String> fields = item.fields();
+        live = live.withoutFields(
+                item.topic(), fields == null ? name -> true : new HashSet<>(fields)::contains, item.until());
+    }
+
+    /** Returns whether anything is left of the entity's live messages. The results of aggregates do not count. */
+    boolean hasOwnLiveValues() {
+        return live.payloads().stream()
+                .anyMatch(each -> !TrackerTopics.isAggregate(each.getTopic()) && !Values.hasOnlyRemovedFields(each));
     }
 
     private static long timeIn(Values values, Report report) {

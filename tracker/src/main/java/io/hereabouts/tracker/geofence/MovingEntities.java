@@ -7,6 +7,8 @@ import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.tracker.geofence.Trail.Position;
@@ -223,7 +225,12 @@ public final class MovingEntities {
             return false;
         }
         Report report = Report.decode(key, record.value(), record.headers(), time, names);
-        if (report.isForgetRequest()) {
+        if (TrackerTopics.isExpiry(report.publication())) {
+            long deletedAt = report.publication().getEventTime();
+            collections.forEach(collection -> collection.forgetUnlessMoved(report.entity(), deletedAt, time));
+            return false;
+        }
+        if (report.isForgetRequest() && !ItemRemoval.isIn(report.publication())) {
             collections.forEach(collection -> collection.forget(report.entity(), time));
             return false;
         }

@@ -168,6 +168,14 @@ public final class MovingGeofences {
         }
     }
 
+    /** Ends the geofence of an entity that a tracker has deleted, unless the entity has returned since. */
+    void forgetUnlessMoved(String entity, long deletedAt, long appendedAt) {
+        Trail trail = trails.get(entity);
+        if (trail != null && trail.last().since() <= deletedAt) {
+            forget(entity, appendedAt);
+        }
+    }
+
     /** Ends the geofences of all entities whose ids pass a test. */
     void forget(Predicate<String> test, long appendedAt) {
         trails.keySet().stream().filter(test).forEach(entity -> forget(entity, appendedAt));

@@ -146,6 +146,20 @@ public final class SilenceTimers {
     }
 
     /**
+     * Stops waiting for publications on a topic name. A timer goes on if its rule matches another topic name of the
+     * entity. A silence that has been reported lasts until the entity resumes.
+     */
+    public void stopWatching(String topic) {
+        forget(topic);
+        timers.removeIf(timer -> timer.getTopic().equals(topic) && !timer.getSilent() && !watchesAnyTopic(timer));
+    }
+
+    private boolean watchesAnyTopic(SilenceTimer timer) {
+        SilenceRule rule = ruleNamed(timer.getRule());
+        return rule != null && topics.stream().anyMatch(known -> rule.topic().matches(known.getTopic()));
+    }
+
+    /**
      * Records a live publication, and restarts the timer of each rule that matches its topic name.
      *
      * @param fix the location for the events; null if the entity has none

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.TrackerDriver;
 import java.nio.file.Path;
@@ -629,6 +630,25 @@ class MovingGeofencesTest {
         assertThat(events()).containsExactly("worker/7 exit truck/1 - removed");
         assertThat(Objects.requireNonNull(tracker.states().get("worker/7")).getGeofences())
                 .isEmpty();
+    }
+
+    @Test
+    void shouldEndAGeofenceWithTheItemOfAFeedOnlyIfNobodyElseHasPublished() throws Exception {
+        move("truck/1", 0);
+        move("truck/2", 70);
+        tracker.publish("truck/2", tracker.message("own/2", "{\"fuel\": 50}"));
+        move("worker/7", 30);
+        assertThat(events()).hasSize(2);
+
+        String removal = new ItemRemoval("fleet/gps", List.of(), tracker.now(), /* last= */ true).toJson();
+        for (String truck : List.of("truck/1", "truck/2")) {
+            tracker.publish(
+                    truck, tracker.message(TrackerTopics.FORGET, removal).setPublisher(ItemRemoval.PUBLISHER));
+        }
+        assertThat(events()).isEmpty();
+        run(3);
+
+        assertThat(events()).containsExactly("worker/7 exit truck/1 - removed");
     }
 
     @Test

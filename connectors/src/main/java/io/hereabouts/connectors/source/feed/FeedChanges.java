@@ -13,6 +13,7 @@ import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param updates the items that are new, have changed, or are due for a refresh
  * @param removed the items that are no longer listed, or have ended
- * @param forgotten the entities that have no item left
+ * @param forgotten the entities that have no item left in this feed
  * @param goneBack the number of listed items whose time is older than it has been
  */
 record FeedChanges(
@@ -86,15 +87,13 @@ record FeedChanges(
             if (mapping.retain()) {
                 endings.add(new Mapped(entity, clearing(key, last).build(), /* isNoFix= */ true));
             }
-            // The latest state has no values of a message with a geofence.
-            if (!forgotten.contains(key.entity()) && last.fields() != null && last.geofence() == null) {
+            if (forgotten.contains(key.entity())) {
+                endings.add(removal(key, last));
+            } else if (last.fields() != null && last.geofence() == null) {
+                // The latest state has no values of a message with a geofence.
                 endings.add(new Mapped(entity, lossOfFields(key, last.fields(), last.time()), /* isNoFix= */ true));
             }
         });
-        for (String entity : forgotten) {
-            Publication forget = command(TrackerTopics.FORGET, "").build();
-            endings.add(new Mapped(EntityId.of(entity), forget, /* isNoFix= */ false));
-        }
         VacatedAreas areas = new VacatedAreas(VacatedAreas.MAX_STEPS_PER_POLL);
         updates.forEach(update -> addEndings(update, mapping, areas, endings));
         return endings;
@@ -119,11 +118,29 @@ record FeedChanges(
         publications.forEach(each -> endings.add(new Mapped(EntityId.of(key.entity()), each, /* isNoFix= */ true)));
     }
 
-    /** Returns the publications of the items that are new, have changed, or are due for a refresh. */
+    /**
+     * Returns the publications of the items that are new, have changed, or are due for a refresh. They are followed by
+     * the removals of the topic names that an entity has left, so that the entity is never without one.
+     */
     List<Mapped> publications(RowMapping mapping, UserPropertyNames names, long now) {
-        return updates.stream()
-                .map(each -> each.item().publication(mapping, each.mark(), each.time(), each.payload(), names, now))
-                .toList();
+        List<Mapped> publications = new ArrayList<>();
+        for (ItemUpdate each : updates) {
+            publications.add(each.item().publication(mapping, each.mark(), each.time(), each.payload(), names, now));
+        }
+        removed.forEach((key, last) -> {
+            if (!forgotten.contains(key.entity()) && last.geofence() == null) {
+                publications.add(removal(key, last));
+            }
+        });
+        return publications;
+    }
+
+    private Mapped removal(RetainedKey key, PublishedItem last) {
+        ItemRemoval removal = new ItemRemoval(
+                key.topic(), last.fields(), last.latestPossibleTime(), forgotten.contains(key.entity()));
+        Publication request = PublicationSink.command(ItemRemoval.PUBLISHER, TrackerTopics.FORGET, removal.toJson())
+                .build();
+        return new Mapped(EntityId.of(key.entity()), request, /* isNoFix= */ false);
     }
 
     /** Returns the empty publication that clears a retained item, with the item's last place and content. */

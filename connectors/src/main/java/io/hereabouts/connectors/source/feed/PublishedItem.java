@@ -32,6 +32,17 @@ record PublishedItem(
         @Nullable String geofence,
         @Nullable String payload) {
 
+    /** The longest time that Kafka is expected to take to store the publications of a poll. */
+    private static final long MAX_WRITE_MILLIS = 60_000;
+
+    /** Returns the newest time that the latest state can have for the item, which it may have dated by its arrival. */
+    long latestPossibleTime() {
+        if (time == 0 || fingerprint == null) {
+            return Long.MAX_VALUE;
+        }
+        return time == publishedAt ? time + MAX_WRITE_MILLIS : time;
+    }
+
     ClearedContent content() {
         return payload == null ? ClearedContent.UNKNOWN : ClearedContent.of(List.of(), UTF_8.encode(payload));
     }

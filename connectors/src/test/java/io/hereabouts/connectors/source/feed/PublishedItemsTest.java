@@ -184,7 +184,10 @@ class PublishedItemsTest {
                     .isEqualTo("{'load':0,'speed':" + (poll < polls ? 30 : 40) + "}");
             assertThat(poll(corrected).updates()).isEmpty();
         }
-        assertThat(sent).as("what subscribers get").filteredOn(Publication::getRetain).hasSize(2);
+        assertThat(sent)
+                .as("what subscribers get")
+                .filteredOn(Publication::getRetain)
+                .hasSize(2);
         sent.addAll(sent(poll("{id: 1, t: " + time + ", speed: 50}")));
         assertThat(stateAfter(sent)).isEqualTo("{'load':0,'speed':50}");
     }
@@ -253,7 +256,12 @@ class PublishedItemsTest {
 
         FeedChanges changes = poll("{id: 1, route: 8, t: 1799999995}");
 
-        assertThat(payloads(changes)).containsExactly("", "{'load':null,'speed':null}", "{'load':0}");
+        assertThat(payloads(changes))
+                .containsExactly(
+                        "",
+                        "{'load':null,'speed':null}",
+                        "{'load':0}",
+                        "{'topic':'vans/1/7','fields':['load','speed'],'until':1799999990000,'last':false}");
         assertThat(sent(changes).get(1))
                 .extracting(Publication::getTopic, Publication::getEventTime, FeedMark::of)
                 .containsExactly("vans/1/7", 1_799_999_990_000L, REFRESH);
