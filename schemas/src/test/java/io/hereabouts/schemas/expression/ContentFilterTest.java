@@ -63,6 +63,22 @@ class ContentFilterTest {
         assertThat(ContentFilter.compile("payload == -1")).isNotSameAs(first).isEqualTo(first);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nan", "NaN", "-nan", "-nan(ind)", "inf", "+INF", "-Infinity", "ovf"})
+    void shouldReadOnlyTheValueOfAFailedSensorAsNull(String word) {
+        String payload = "{\"note\":\"\\\":%1$s,\\\\\",\"hum\": %1$s ,\"list\":[%1$s,1,%1$s],\"temp\":35}".formatted(word);
+        String condition = "payload.temp == 35 && payload.hum == null && payload.list == [null, 1, null]"
+                + " && payload.note.contains(':%s,')".formatted(word);
+
+        assertThat(test(condition, payload)).isEqualTo(ContentFilter.Verdict.TRUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nan", "[nano]", "[info]", "[nan1]", "{nan: 1}", "{\"a\":nan", "[-", "[\"\\"})
+    void shouldNotTakeOtherWordsForAFailedSensor(String payload) {
+        assertThat(test("payload != 1", payload)).isEqualTo(ContentFilter.Verdict.FAILED);
+    }
+
     @Test
     void shouldTakeNegativeZeroForZero() {
         assertThat(test("!(payload < 0) && payload == 0", "-0.0")).isEqualTo(ContentFilter.Verdict.TRUE);

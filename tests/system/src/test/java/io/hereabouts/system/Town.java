@@ -39,8 +39,13 @@ final class Town {
                     ? "restarting"
                     : fields.entrySet().stream()
                             .map(field -> '"' + field.getKey() + "\":"
-                                    + field.getValue().map(Message::json).orElse("null"))
+                                    + field.getValue().map(Message::json).orElse(spelling(NULLS)))
                             .collect(Collectors.joining(",", "{", "}"));
+        }
+
+        /** Chooses by the time, so that a duplicate has the same payload. */
+        private String spelling(List<String> choices) {
+            return choices.get(Math.floorMod(time, choices.size()));
         }
 
         private static String json(Object value) {
@@ -159,6 +164,9 @@ final class Town {
     /** Where vans stop: 60, 40 and 0 m from the depot, outside the town, and 10 m on either side of the borders. */
     private static final List<Double> STOPS =
             List.of(13.4059, 13.4056, 13.405, 13.39, 13.40985, 13.41015, 13.415, 13.41985, 13.42015);
+
+    /** The ways in which devices write that a field has no value. */
+    private static final List<String> NULLS = List.of("null", "nan", "null", "NaN", "-inf");
 
     private static final long YEARS = 300_000_000;
 
