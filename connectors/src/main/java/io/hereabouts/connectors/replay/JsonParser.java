@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.connectors.replay.BadLineException.Kind;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 
 /** Parses lines of NDJSON. Decimal numbers keep their precision and their trailing zeros. Immutable. */
 final class JsonParser implements LineParser {
@@ -20,7 +21,7 @@ final class JsonParser implements LineParser {
     @Override
     public JsonNode parse(String line) throws BadLineException {
         try {
-            return JSON.readTree(line);
+            return JSON.readTree(NonFiniteNumbers.asNulls(line));
         } catch (JsonProcessingException e) {
             throw new BadLineException(Kind.JSON, "malformed JSON" + column(e) + ": " + e.getOriginalMessage());
         }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -35,8 +36,9 @@ public final class PayloadJson {
         try {
             return bytes == null
                     ? MissingNode.getInstance()
-                    : JsonMappers.PAYLOADS.readTree(
-                            StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
+                    : JsonMappers.PAYLOADS.readTree(StandardCharsets.UTF_8
+                            .decode(NonFiniteNumbers.asNulls(bytes.duplicate()))
+                            .toString());
         } catch (IOException e) {
             return MissingNode.getInstance();
         }
@@ -65,8 +67,9 @@ public final class PayloadJson {
                     .put("payload", StandardCharsets.US_ASCII.decode(base64).toString());
         }
         // A JSON payload is embedded verbatim, so that its numbers are not rounded or reformatted.
-        return isJson(text)
-                ? json.put("encoding", "json").putRawValue("payload", new RawValue(text))
+        String withNulls = NonFiniteNumbers.asNulls(text);
+        return isJson(withNulls)
+                ? json.put("encoding", "json").putRawValue("payload", new RawValue(withNulls))
                 : json.put("encoding", "text").put("payload", text);
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.OptionalDouble;
@@ -59,9 +60,12 @@ final class JsonPayloads {
         }
     }
 
-    /** Returns a payload as text if it is JSON in UTF-8, even with an escaped U+0000, and otherwise null. */
+    /**
+     * Returns a payload as text if it is JSON in UTF-8, even with an escaped U+0000 or with {@link NonFiniteNumbers},
+     * and otherwise null.
+     */
     static @Nullable String anyTextOf(byte[] payload) {
-        return textOf(payload, /* mustBeStorable= */ false);
+        return textOf(NonFiniteNumbers.asNulls(payload), /* mustBeStorable= */ false);
     }
 
     private static boolean isStorableText(String text) {

@@ -10,6 +10,7 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelVariableResolver;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -137,12 +138,13 @@ final class Variables implements CelVariableResolver {
         if (payload.remaining() > MAX_SIZE) {
             return Optional.empty();
         }
+        ByteBuffer json = NonFiniteNumbers.asNulls(payload);
         try {
             // Jackson allocates a buffer of 8 KiB for each stream, but not for a small array.
-            JsonNode root = payload.hasArray()
+            JsonNode root = json.hasArray()
                     ? JsonMappers.PAYLOADS.readTree(
-                            payload.array(), payload.arrayOffset() + payload.position(), payload.remaining())
-                    : JsonMappers.PAYLOADS.readTree(new ByteBufferBackedInputStream(payload.duplicate()));
+                            json.array(), json.arrayOffset() + json.position(), json.remaining())
+                    : JsonMappers.PAYLOADS.readTree(new ByteBufferBackedInputStream(json.duplicate()));
             tree = root;
             payloadValues = countValues(root);
             return root.isMissingNode() || payloadValues > MAX_VALUES

@@ -34,7 +34,10 @@ public final class JsonMappers {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** Reads the payloads of clients. It refuses any text after the first value, and too deep a nesting. */
+    /**
+     * Reads the payloads of clients, after {@link NonFiniteNumbers}. It refuses any text after the first value, and too
+     * deep a nesting.
+     */
     public static final JsonMapper PAYLOADS = untrusted(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_PAYLOAD_DEPTH)
                     .build())

@@ -11,6 +11,7 @@ import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
@@ -88,7 +89,7 @@ public record Reading(Publication publication, long time, boolean hasDeviceTime,
         byte[] bytes = new byte[payload.remaining()];
         payload.duplicate().get(bytes);
         if (bytes.length > 0 && (bytes[0] == '{' || bytes[0] == '[')) {
-            try (JsonParser json = JsonMappers.PAYLOADS.createParser(bytes)) {
+            try (JsonParser json = JsonMappers.PAYLOADS.createParser(NonFiniteNumbers.asNulls(bytes))) {
                 long hash = hashOf(json.nextToken(), json);
                 if (json.nextToken() == null) {
                     return hash;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,9 +60,10 @@ final class ObjectValue {
         if (bytes == null || bytes.remaining() > MAX_BYTES || !beginsWithBrace(bytes)) {
             return null;
         }
-        ObjectValue object = new ObjectValue(stored.getTopic(), Measured.of(stored), bytes);
+        ByteBuffer json = NonFiniteNumbers.asNulls(bytes);
+        ObjectValue object = new ObjectValue(stored.getTopic(), Measured.of(stored), json);
         try {
-            if (!object.read(UTF_8.newDecoder().decode(bytes.duplicate()).toString())) {
+            if (!object.read(UTF_8.newDecoder().decode(json.duplicate()).toString())) {
                 return null;
             }
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import io.hereabouts.schemas.expression.StateNumber;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import io.hereabouts.schemas.state.ObjectValue.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -188,8 +189,11 @@ public final class ValuesInput {
     }
 
     private static JsonNodeType typeOf(@Nullable ByteBuffer payload) {
-        return parse(payload == null ? null : UTF_8.decode(payload.duplicate()).toString())
-                .getNodeType();
+        return payload == null
+                ? JsonNodeType.MISSING
+                : parse(UTF_8.decode(NonFiniteNumbers.asNulls(payload.duplicate()))
+                                .toString())
+                        .getNodeType();
     }
 
     private static JsonNode parse(@Nullable String json) {

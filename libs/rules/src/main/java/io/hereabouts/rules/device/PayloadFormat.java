@@ -17,6 +17,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.hereabouts.runtime.settings.StrictObject;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.io.UnsupportedEncodingException;
 import java.util.Optional;
@@ -54,7 +55,10 @@ interface PayloadFormat {
                 .maxTokenCount(maxTokens)
                 .build();
         return switch (name) {
-            case "json" -> ofJackson("JSON", JsonMappers.untrusted(limits), maxTokens);
+            case "json" -> {
+                PayloadFormat strict = ofJackson("JSON", JsonMappers.untrusted(limits), maxTokens);
+                yield payload -> strict.decode(NonFiniteNumbers.asNulls(payload));
+            }
             case "cbor" -> ofJackson("CBOR", untrustedCbor(limits), maxTokens);
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
             case "senml" -> new SenmlFormat(named("json", maxTokens), named("cbor", maxTokens));

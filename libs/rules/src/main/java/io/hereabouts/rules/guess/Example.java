@@ -11,6 +11,7 @@ import io.hereabouts.edgeapi.SampleMessage;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.TableSample;
@@ -97,7 +98,7 @@ record Example(
         try {
             return message.binary() || message.truncated()
                     ? MissingNode.getInstance()
-                    : JSON.readTree(message.payload());
+                    : JSON.readTree(NonFiniteNumbers.asNulls(message.payload()));
         } catch (JsonProcessingException | NumberFormatException e) {
             return MissingNode.getInstance();
         }

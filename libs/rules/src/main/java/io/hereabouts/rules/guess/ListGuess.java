@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.Names;
 import java.util.LinkedHashMap;
@@ -46,7 +47,7 @@ record ListGuess(Example example, String each, boolean isKeyed, Example item) {
     static Optional<ListGuess> of(Example example) {
         JsonNode payload;
         try {
-            payload = JSON.readTree(example.message().payload());
+            payload = JSON.readTree(NonFiniteNumbers.asNulls(example.message().payload()));
         } catch (JsonProcessingException e) {
             return Optional.empty();
         }
