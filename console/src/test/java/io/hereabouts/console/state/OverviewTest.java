@@ -156,7 +156,7 @@ class OverviewTest {
 
         JsonNode overview = overview("", false, EARTH, 0, true);
 
-        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "400");
+        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "400.0");
         assertThat(overview.path("fields"))
                 .map(JsonNode::asText)
                 .containsExactly("axles.0.kg", "engine.on", "speed", "value");

@@ -489,12 +489,12 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldCountNoTextAsANumberAndSayHowToConvertIt() throws Exception {
-        recordAtNoon("{'speed': '400'}", "{'speed': 10, 'vehicles': '2'}");
+    void shouldCountQuotedNumbersAndTheValuesBesideAFailedSensor() throws Exception {
+        recordAtNoon("{'speed': '400'}", "{'speed': 10, 'vehicles': '2', 'hum': nan}", "{'speed': 'fast'}");
 
-        assertThat(speeds(null, null).steps()).extracting("sum").containsExactly(10.0);
-        assertThat(speeds(null, null).warning().orElseThrow()).contains("field: 'speed' is a text", "double(");
-        assertThat(speeds(null, "vehicles").steps()).isEmpty();
+        assertThat(speeds(null, null).steps()).extracting("sum").containsExactly(410.0);
+        assertThat(speeds(null, null).warning()).isEmpty();
+        assertThat(speeds(null, "vehicles").steps()).extracting("weight").containsExactly(2.0);
     }
 
     @Test

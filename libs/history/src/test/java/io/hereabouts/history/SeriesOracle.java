@@ -31,7 +31,7 @@ final class SeriesOracle {
     private static final List<String> TOPICS = List.of("fleet/a", "fleet/a", "fleet/b", "$hereabouts/aggregates/x/y");
     private static final List<String> UNRELATED = List.of("{}", "{\"battery\": 80}");
     private static final List<String> ENDING = List.of(
-            "{\"e\": null}", "{\"e\": {\"v\": null}}", "{\"e\": {}}", "{\"e\": {\"v\": \"4\"}}", "", "off", "3");
+            "{\"e\": null}", "{\"e\": {\"v\": null}}", "{\"e\": {}}", "{\"e\": {\"v\": \"x\"}}", "", "off", "3");
     private static final int LEAST_PASSING = 10;
 
     /** A message whose value is in the field {@code e.v}. The longitude 1 is in the area, and 2 is outside. */

@@ -21,7 +21,8 @@ class ContentFilterTest {
             "{\"speed\":57,\"ratio\":0.5,\"tags\":[\"a\",null],\"car\":{\"electric\":true},\"none\":null}";
 
     private static ContentFilter.Verdict test(String expression, String payload) {
-        List<UserProperty> properties = List.of(new UserProperty("k", "first"), new UserProperty("k", "second"));
+        List<UserProperty> properties = List.of(
+                new UserProperty("k", "first"), new UserProperty("k", "second"), new UserProperty("limit", "10"));
         return new ContentFilter.Input("a/b", "bus/7", properties, StandardCharsets.UTF_8.encode(payload))
                 .test(ContentFilter.compile(expression));
     }
@@ -116,6 +117,36 @@ class ContentFilterTest {
         """)
     void shouldEvaluate(String expression, ContentFilter.Verdict expected) {
         assertThat(test(expression, JSON)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        payload.speed > 50 && 100.5 >= payload['speed'] && payload.list[0] < 0; TRUE
+        payload.speed > 80; FALSE
+        payload.speed == 72 && 72.0 == payload.speed && payload.id != 8 && payload.id in [6, 7]; TRUE
+        payload.speed * 2 == 144 && payload.speed / 2 == 36 && payload.speed % 5 == 2 && -payload.id == -7; TRUE
+        payload.speed + 1 == 73 && payload.speed - payload.id == 65 && payload.speed + payload.id + 1.0 == 80; TRUE
+        payload.speed + payload.id == 79 && payload.speed + payload.n < 100; TRUE
+        payload.speed < payload.limit && payload.n < payload.speed && payload.seven < user_properties.limit; TRUE
+        payload.id == payload.n && payload.n == payload.id && payload.n != payload.speed; TRUE
+        (has(payload.speed) ? payload.speed : 0) > 50 && (has(payload.other) ? 0 : payload.id) == 7; TRUE
+        payload.padded > 7 && int(payload.padded) == 7 && int(payload.imei) == 9007199254740993; TRUE
+        payload.id == '007' && payload.id in ['007'] && payload.id.startsWith('0') && size(payload.id) == 3; TRUE
+        payload.id == '7' || payload.id in ['7'] || payload.id == payload.seven || payload.id != payload.id; FALSE
+        payload.speed + payload.id == '72007' && payload.id + 'x' == '007x'; TRUE
+        payload.limit < '72' && string(payload.limit) < string(payload.speed) && payload.word > payload.hex; TRUE
+        payload.list == payload.list && payload.word != 5 && payload.word != payload.n; TRUE
+        payload.word > 5; FAILED
+        payload.hex > 5; FAILED
+        payload.huge > 5; FAILED
+        payload.empty < 5; FAILED
+        """)
+    void shouldTakeAQuotedNumberForANumberOnlyWhereOneIsNeeded(String expression, ContentFilter.Verdict expected) {
+        String payload = """
+                {"speed": "72", "limit": "100", "id": "007", "seven": "7", "n": 7, "list": ["-1.5e1"], "empty": "",
+                 "padded": " 7.50", "imei": "9007199254740993", "word": "NaN", "hex": "0x1F", "huge": "1e999"}""";
+
+        assertThat(test(expression, payload)).isEqualTo(expected);
     }
 
     @Test

@@ -174,13 +174,12 @@ abstract class HistoryApiContract {
     }
 
     @Test
-    void shouldWarnThatATextIsNotANumber() throws Exception {
+    void shouldCountAQuotedNumber() throws Exception {
         replay("garage/1", Instant.parse("2024-11-04T09:00:00Z"), 9, "{\"free\":\"400\"}");
         awaitRecorded();
 
         JsonNode answer = get("history/series?entity=garage/1&field=free&to=2024-11-05T00:00Z");
-        assertThat(answer.path("series")).isEmpty();
-        assertThat(answer.path("warnings").toString()).contains("'free' is a text", "double(");
+        assertThat(answer.at("/series/0/mean").asDouble()).isEqualTo(400);
     }
 
     @Test

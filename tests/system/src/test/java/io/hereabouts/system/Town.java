@@ -39,7 +39,7 @@ final class Town {
                     ? "restarting"
                     : fields.entrySet().stream()
                             .map(field -> '"' + field.getKey() + "\":"
-                                    + field.getValue().map(Message::json).orElse(spelling(NULLS)))
+                                    + field.getValue().map(this::json).orElse(spelling(NULLS)))
                             .collect(Collectors.joining(",", "{", "}"));
         }
 
@@ -48,8 +48,9 @@ final class Town {
             return choices.get(Math.floorMod(time, choices.size()));
         }
 
-        private static String json(Object value) {
-            return value instanceof String ? "\"" + value + '"' : value.toString();
+        private String json(Object value) {
+            String quote = value instanceof String ? "\"" : spelling(List.of("", "", "\""));
+            return quote + value + quote;
         }
     }
 
@@ -295,7 +296,7 @@ final class Town {
         Map<String, Optional<Object>> fields = new TreeMap<>();
         for (String field : isPlain ? List.<String>of() : isMain ? List.of("load", "temp", "rpm") : List.of("load")) {
             if (random.nextBoolean()) {
-                fields.put(field, oneIn(8) ? Optional.empty() : Optional.of(oneIn(10) ? "400" : random.nextInt(12)));
+                fields.put(field, oneIn(8) ? Optional.empty() : Optional.of(oneIn(10) ? "n/a" : random.nextInt(12)));
             }
         }
         if (isComplete) {

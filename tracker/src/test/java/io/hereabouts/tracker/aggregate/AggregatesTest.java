@@ -384,7 +384,7 @@ class AggregatesTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"{\"fre\": 400} | payload.free is missing", "{\"free\": \"400\"} | payload.free is a string"})
+            value = {"{\"fre\": 400} | payload.free is missing", "{\"free\": \"400 m\"} | payload.free is a string"})
     void shouldWarnOfAFieldThatNoMemberHas(String payload, String cause) throws Exception {
         tracker.useRules(PARKING);
         report("garage/1", payload);
@@ -402,15 +402,12 @@ class AggregatesTest {
     }
 
     @Test
-    void shouldWarnOfOneMemberThatSendsItsNumberAsAText() throws Exception {
-        tracker.useRules(PARKING);
-        report("garage/1", "{\"free\": \"400\"}");
-        report("garage/2", "{\"free\": 1}");
-        pass(1);
-        assertThat(tracker.resolver.problems()).singleElement().asString().contains("garage/1", "double(");
+    void shouldAddTheNumbersThatMembersSendAsTexts() throws Exception {
+        tracker.useRules(PARKING.replace("payload.free", "payload.free + payload.reserved"));
+        report("garage/1", "{\"free\": \"400\", \"reserved\": \"20\"}");
+        report("garage/2", "{\"free\": 1, \"reserved\": \"2\"}");
 
-        report("garage/1", "{\"free\": 400}");
-        pass(2);
+        assertThat(results()).containsEntry("district/west", "{free:423,members:2,reporting:2}");
         assertThat(tracker.resolver.problems()).isEmpty();
     }
 
