@@ -69,7 +69,7 @@ final class Misspellings {
         if (path.length() > MAX_FIELD_LENGTH) {
             return;
         }
-        if (value.isBoolean() || value.isNumber()) {
+        if (Double.isFinite(PayloadJson.numberOf(value))) {
             fields.add(path.isEmpty() ? "." : path);
         }
         value.forEachEntry((name, inner) -> addNumbers(path.isEmpty() ? name : path + "." + name, inner, fields));

@@ -125,18 +125,19 @@ final class MapFields {
             flatten(path.append(length == 0 ? "" : ".").append(name), part, values);
             path.setLength(length);
         };
-        boolean isNeeded =
-                length > 0 && (values.size() < limitFor(value, MAX_NAMES_PER_ENTITY) || field.contentEquals(path));
         if (value.isObject()) {
             value.forEachEntry(descend);
         } else if (value.isArray() && value.valueStream().anyMatch(JsonNode::isContainerNode)) {
             for (int index = 0; index < value.size(); index++) {
                 descend.accept(String.valueOf(index), value.get(index));
             }
-        } else if (isNeeded && (value.isNumber() || value.isBoolean()) && Double.isFinite(value.asDouble())) {
-            values.put(path.toString(), DoubleNode.valueOf(value.asDouble()));
-        } else if (isNeeded && value.isTextual() && isShort(value.textValue())) {
-            values.put(path.toString(), value);
+        } else if (length > 0) {
+            double number = PayloadJson.numberOf(value);
+            JsonNode shown = Double.isFinite(number) ? DoubleNode.valueOf(number) : value;
+            boolean isNeeded = values.size() < limitFor(shown, MAX_NAMES_PER_ENTITY) || field.contentEquals(path);
+            if (isNeeded && (Double.isFinite(number) || (value.isTextual() && isShort(value.textValue())))) {
+                values.put(path.toString(), shown);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.json.JsonMappers;
@@ -42,6 +43,11 @@ public final class PayloadJson {
         } catch (IOException e) {
             return MissingNode.getInstance();
         }
+    }
+
+    /** Returns the number that a value counts as: a number, which may be quoted, or 0 or 1 for a boolean; else NaN. */
+    public static double numberOf(JsonNode value) {
+        return value.isTextual() ? Decimals.numberIn(value.textValue()) : value.asDouble(Double.NaN);
     }
 
     /**

@@ -78,12 +78,11 @@ final class JsonPayloads {
     }
 
     /**
-     * Returns the value of a field if it is a number. A boolean is 0 or 1.
+     * Returns the value of a field if it is a number, which may be quoted. A boolean is 0 or 1.
      *
      * @param field a name such as {@code speed}, a path such as {@code engine.rpm}, or {@code .} for the whole payload
-     * @param onNumberAsText is called if the field is a string that contains a number, such as {@code "400"}
      */
-    static OptionalDouble numberOf(String json, String field, Runnable onNumberAsText) {
+    static OptionalDouble numberOf(String json, String field) {
         try (JsonParser parser = JsonMappers.PAYLOADS.createParser(json)) {
             parser.nextToken();
             if (!(field.equals(".") || moveTo(parser, field))) {
@@ -92,13 +91,7 @@ final class JsonPayloads {
             if (parser.currentToken().isBoolean()) {
                 return OptionalDouble.of(parser.getBooleanValue() ? 1 : 0);
             }
-            if (!parser.currentToken().isNumeric()) {
-                if (Decimals.isDecimal(parser.getText())) {
-                    onNumberAsText.run();
-                }
-                return OptionalDouble.empty();
-            }
-            double value = Double.parseDouble(parser.getText());
+            double value = Decimals.numberIn(parser.getText());
             return Math.abs(value) < MAX_MAGNITUDE ? OptionalDouble.of(value) : OptionalDouble.empty();
         } catch (IOException e) {
             return OptionalDouble.empty();
@@ -115,9 +108,10 @@ final class JsonPayloads {
                 return true;
             }
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
                 // A number in pm2 is not the parent of the field pm2.5.
-                boolean mayBeParent = !parser.nextToken().isNumeric();
-                if (field.equals(name) || (mayBeParent && field.startsWith(name + "."))) {
+                if (field.equals(name)
+                        || (field.startsWith(name + ".") && Double.isNaN(Decimals.numberIn(parser.getText())))) {
                     return true;
                 }
                 parser.skipChildren();

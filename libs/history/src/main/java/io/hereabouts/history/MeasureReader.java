@@ -14,29 +14,19 @@ final class MeasureReader {
     private final Measure measure;
     private ContentFilter.@Nullable Input lastRejected;
     private boolean hasPassed;
-    private @Nullable String textWarning;
 
     MeasureReader(Measure measure) {
         this.measure = measure;
     }
 
     OptionalDouble valueOf(String json) {
-        return numberOf(json, "field", measure.field());
+        return JsonPayloads.numberOf(json, measure.field());
     }
 
     /** Returns the weight of a message, which is omitted unless the weight is positive. */
     double weightOf(String json) {
         String field = measure.weight();
-        return field == null ? 1 : numberOf(json, "weight", field).orElse(0);
-    }
-
-    private OptionalDouble numberOf(String json, String parameter, String field) {
-        return JsonPayloads.numberOf(json, field, () -> {
-            if (textWarning == null) {
-                textWarning = parameter + ": '" + field + "' is a text in some messages, and a text is not a number;"
-                        + " convert it with double(...) under 'fields' in a publish rule or a mapping";
-            }
-        });
+        return field == null ? 1 : JsonPayloads.numberOf(json, field).orElse(0);
     }
 
     /** Tests the filter on a message that has a value. */
@@ -56,10 +46,7 @@ final class MeasureReader {
     /** Returns the series of the messages that this reader has read. */
     Series toSeries(SeriesKind kind, StepTotals totals) {
         List<Series.Step> steps = totals.toSteps(kind);
-        return new Series(
-                kind,
-                steps,
-                Optional.ofNullable(textWarning).or(() -> steps.isEmpty() ? whyEmpty(kind) : Optional.empty()));
+        return new Series(kind, steps, steps.isEmpty() ? whyEmpty(kind) : Optional.empty());
     }
 
     private Optional<String> whyEmpty(SeriesKind kind) {

@@ -250,7 +250,7 @@ final class SeriesSearch {
             long far = near + Math.max(FIRST_WINDOW_MILLIS, near / WINDOW_GROWTH);
             // Looking up an entity costs about as much as reading a message.
             messagesLeft -= lacking.size();
-            // A text that was sent long ago is no reason for a warning.
+            // A message that was sent long ago is no reason for a warning.
             MeasureReader values = near < maxAge ? reader : new MeasureReader(measure);
             found.addAll(addPoints(window(near, far, isBefore), lacking, some, values, /* isOptional= */ true));
             lacking.removeIf(entity -> !isBefore && found.count(entity.value()) >= READINGS_AFTER);

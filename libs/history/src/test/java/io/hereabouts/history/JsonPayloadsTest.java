@@ -14,7 +14,7 @@ class JsonPayloadsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"a": {"speed": 1}, "speed": 2.5}            | speed      | 2.5
-            {"speed": "52.5"}                            | speed      |
+            {"speed": "52.5"}                            | speed      | 52.5
             {"engine": {"oil": [{}], "rpm": 900}}        | engine.rpm | 900
             {"pm2": {"x": 1}, "pm2": [5], "pm2.5": 7}    | pm2.5      | 7
             -21.5                                        | .          | -21.5
@@ -27,7 +27,7 @@ class JsonPayloadsTest {
             [{"speed": 1}]                               | speed      |
             """)
     void shouldReadOnlyANumberOrABooleanAtTheField(String json, String field, @Nullable Double expected) {
-        assertThat(JsonPayloads.numberOf(json, field, () -> {}))
+        assertThat(JsonPayloads.numberOf(json, field))
                 .isEqualTo(expected == null ? OptionalDouble.empty() : OptionalDouble.of(expected));
     }
 

@@ -12,6 +12,8 @@ import dev.cel.common.CelSource;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
+import dev.cel.common.ast.CelMutableExpr;
+import dev.cel.common.ast.CelMutableExprConverter;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
@@ -65,6 +67,9 @@ final class Language {
 
     static final CelType STRING_MAP = MapType.create(SimpleType.STRING, SimpleType.STRING);
 
+    /** The id of a node that a {@link Rewrite} has made. CEL resolves its function or variable by the name alone. */
+    static final long UNCHECKED = 0;
+
     private static final int MAX_DEPTH = 32;
     private static final int MAX_QUOTED = 20;
     private static final int MAX_PATTERN_LENGTH = 256;
@@ -92,6 +97,12 @@ final class Language {
 
     /** The approximate time of the slowest step: one instruction of a regular expression on one character. */
     private static final int NANOS_PER_STEP = 20;
+
+    /** Changes what a valid expression computes, without changing its text or its cost. */
+    interface Rewrite {
+        /** Returns the new root. The argument {@code root} is a copy of the checked tree, and may be changed. */
+        CelMutableExpr apply(CelAbstractSyntaxTree checked, CelMutableExpr root);
+    }
 
     /**
      * A compiled expression.
@@ -237,6 +248,7 @@ final class Language {
                                 CelStandardFunctions.StandardFunction.CONTAINS,
                                 CelStandardFunctions.StandardFunction.BOOL)
                         .build())
+                .addFunctionBindings(QuotedNumbers.FUNCTIONS)
                 .addFunctionBindings(CelFunctionBinding.fromOverloads(
                         "contains",
                         CelFunctionBinding.from("contains_string", String.class, String.class, Substrings::contains)));
@@ -323,6 +335,11 @@ final class Language {
      * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
      */
     Compiled compile(String expression) {
+        return compile(expression, (checked, root) -> root);
+    }
+
+    /** Compiles an expression like {@link #compile(String)}, and rewrites it after {@link QuotedNumbers} has. */
+    Compiled compile(String expression, Rewrite rewrite) {
         if (expression.length() > MAX_LENGTH) {
             throw invalid(-1, "has " + expression.length() + " characters, the limit is " + MAX_LENGTH);
         }
@@ -350,7 +367,8 @@ final class Language {
                         "the expression may read " + input + " " + passes + " times, the limit is " + MAX_PASSES
                                 + "; join fewer values with +, or use shorter patterns");
             }
-            return new Compiled(cel.createProgram(tree), passes, tree.getResultType(), identifiersOf(tree), tree);
+            CelRuntime.Program program = cel.createProgram(rewritten(tree, rewrite));
+            return new Compiled(program, passes, tree.getResultType(), identifiersOf(tree), tree);
         } catch (CelValidationException e) {
             rejectForeignOperators(expression);
             CelIssue first = e.getErrors().get(0);
@@ -363,6 +381,16 @@ final class Language {
         } catch (CelEvaluationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static CelAbstractSyntaxTree rewritten(CelAbstractSyntaxTree tree, Rewrite rewrite) {
+        CelMutableExpr root = CelMutableExprConverter.fromCelExpr(tree.getExpr());
+        new QuotedNumbers(tree).rewrite(root);
+        return CelAbstractSyntaxTree.newCheckedAst(
+                CelMutableExprConverter.fromMutableExpr(rewrite.apply(tree, root)),
+                tree.getSource(),
+                tree.getReferenceMap(),
+                tree.getTypeMap());
     }
 
     private static String syntaxError(CelIssue issue, String expression) {

@@ -3,7 +3,6 @@ package io.hereabouts.schemas.expression;
 import dev.cel.common.types.CelKind;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
-import io.hereabouts.model.text.Decimals;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +28,7 @@ public final class StateNumber {
      */
     public StateNumber(String expression) {
         this.expression = expression;
-        this.compiled = LANGUAGE.compile(expression);
+        this.compiled = LANGUAGE.compile(expression, (checked, root) -> new QuotedNumbers(checked).asNumber(root));
         if (!KINDS.contains(compiled.resultType().kind())) {
             throw new IllegalArgumentException("expected a number or a boolean but found '"
                     + compiled.resultType().name() + "'; convert a text with double(…)");
@@ -48,15 +47,6 @@ public final class StateNumber {
                     : Double.NaN;
         } catch (CelEvaluationException e) {
             return Double.NaN;
-        }
-    }
-
-    /** Returns whether the result is a text that contains a number, such as {@code "400"}. */
-    public boolean isNumericText(ContentFilter.Input input) {
-        try {
-            return compiled.program().eval(input.variables) instanceof String text && Decimals.isDecimal(text);
-        } catch (CelEvaluationException e) {
-            return false;
         }
     }
 

@@ -8,10 +8,8 @@ import io.hereabouts.schemas.state.ValuesInput;
 import io.hereabouts.tracker.message.RecentFailures;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -23,9 +21,6 @@ public final class MemberValues {
     private final AggregateRule rule;
     private final RecentFailures ofFilter = new RecentFailures("filter");
     private final List<RecentFailures> ofFields;
-
-    /** By the name of a field, the last member that has sent its number as a text, until it sends something else. */
-    private final Map<String, String> textsByField = new ConcurrentHashMap<>();
 
     public MemberValues(AggregateRule rule) {
         this.rule = rule;
@@ -60,11 +55,6 @@ public final class MemberValues {
             double value = weight >= 0 ? member.evaluate(field.value()) : Double.NaN;
             StateNumber cause = weight >= 0 ? field.value() : Objects.requireNonNull(field.weight());
             ofFields.get(index).count(Double.isNaN(value), () -> describe(cause, member));
-            if (Double.isNaN(value) && cause.isNumericText(member.newest())) {
-                textsByField.put(field.name(), member.entity());
-            } else if (member.entity().equals(textsByField.get(field.name()))) {
-                textsByField.remove(field.name());
-            }
             reports |= !Double.isNaN(value);
             values.addAll(List.of(value, weight));
         }
@@ -72,17 +62,13 @@ public final class MemberValues {
     }
 
     private static String describe(StateNumber number, ValuesInput member) {
-        return number.describeFailure(member.newest()) + "; expected a number, or a text that double(…) converts";
+        return number.describeFailure(member.newest()) + "; expected a number";
     }
 
     /** Returns a message for the operator if an expression keeps failing; see {@link RecentFailures}. */
     public Optional<String> problem() {
         return Stream.concat(Stream.of(ofFilter), ofFields.stream())
                 .flatMap(failures -> failures.problem("member").stream())
-                .findFirst()
-                .or(() -> textsByField.entrySet().stream()
-                        .findFirst()
-                        .map(text -> "leaves " + text.getValue() + " out of 'fields." + text.getKey()
-                                + "', because its number is a text; convert it with double(…)"));
+                .findFirst();
     }
 }

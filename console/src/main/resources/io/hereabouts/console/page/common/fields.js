@@ -39,8 +39,15 @@ export function rankOf([path, value]) {
 /** Excludes the texts in brackets that `fieldsOf` makes of arrays, empty objects and omitted payloads. */
 const isShortText = (/** @type {string} */ text) => text.length <= MAX_TEXT_LENGTH && /^[^[{(]/.test(text);
 
+const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
+
+/** @param {unknown} value */
+const isNumeric = (value) =>
+    typeof value === 'string' ? DECIMAL.test(value.trim()) : typeof value === 'number' || typeof value === 'boolean';
+
 /**
- * Returns the numbers and the short texts among the fields, by their paths. Booleans become 0 and 1.
+ * Returns the numbers and the short texts among the fields, by their paths. Booleans become 0 and 1, and a quoted
+ * number becomes that number.
  *
  * @param {Field[]} fields
  */
@@ -48,8 +55,9 @@ export function mapValuesOf(fields) {
     /** @type {Map<string, MapValue>} */
     const values = new Map();
     for (const [path, value] of fields) {
-        if (typeof value === 'boolean' || Number.isFinite(value)) values.set(path, Number(value));
-        else if (typeof value === 'string' && path !== 'Base64' && isShortText(value)) values.set(path, value);
+        if (path === 'Base64') continue;
+        if (isNumeric(value) && Number.isFinite(Number(value))) values.set(path, Number(value));
+        else if (typeof value === 'string' && isShortText(value)) values.set(path, value);
     }
     return values;
 }

@@ -33,6 +33,16 @@ public final class Decimals {
         return Double.parseDouble(text);
     }
 
+    /**
+     * Returns the number that a device has sent as a text, such as {@code "72"}. Spaces around it are ignored, because
+     * firmware pads numbers. Returns NaN unless the text is a decimal number in the range of a double.
+     */
+    public static double numberIn(String text) {
+        String stripped = text.strip();
+        double number = isDecimal(stripped) ? Double.parseDouble(stripped) : Double.NaN;
+        return Double.isFinite(number) ? number : Double.NaN;
+    }
+
     /** Formats a finite number without an exponent or trailing zeros, such as {@code 20} for 20.0. */
     public static String format(double number) {
         return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();

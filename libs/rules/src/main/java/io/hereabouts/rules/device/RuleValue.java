@@ -59,11 +59,7 @@ final class RuleValue {
     /** Extracts a finite number. Also accepts a number in a string, such as {@code " 13.4 "}. */
     double number(Evaluation evaluation) throws MissingValueException {
         JsonNode value = scalar(evaluation);
-        String text = value.isTextual() || value.isFloat() ? value.asText().strip() : "";
-        double number = value.isNumber() ? value.doubleValue() : Double.NaN;
-        if (Decimals.isDecimal(text)) {
-            number = Double.parseDouble(text);
-        }
+        double number = value.isNumber() && !value.isFloat() ? value.doubleValue() : Decimals.numberIn(value.asText());
         if (!Double.isFinite(number)) {
             throw new MissingValueException(source + " is not a number");
         }
