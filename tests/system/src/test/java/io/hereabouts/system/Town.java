@@ -213,6 +213,7 @@ final class Town {
                  item-reports-load: {topic: 'feed/#', raise: payload.load > 5}
                  warm: {topic: 'town/+/+/main', raise: payload.temp > 5}
                  still-warm: {topic: 'town/+/+/main', raise: payload.temp > 5, for: 12.5}
+                 warm-running: {topic: 'town/+/+/main', raise: payload.temp > 5 && payload.rpm > 5}
                  running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots}
                  still-running: {topic: 'town/+/+/main', raise: payload.rpm > 5, outside: depots, for: 12.5}
                  empty: {topic: '$hereabouts/aggregates/parked/#', raise: payload.reporting == 0}

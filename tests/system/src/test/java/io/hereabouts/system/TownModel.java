@@ -4,6 +4,7 @@ import io.hereabouts.system.Town.Message;
 import io.hereabouts.system.Town.Place;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The reference model of what Hereabouts knows about the entities of a {@link Town}. It keeps every message, and
@@ -239,6 +241,33 @@ final class TownModel {
             changes += isRaised == wasRaised ? 0 : 1;
         }
         return changes;
+    }
+
+    /**
+     * Returns whether the live {@code temp} and {@code rpm} of an entity both exceed the threshold, whichever messages
+     * they came in. Returns empty if one of them is no number, or if the newest message with one of them was overtaken,
+     * because the tracker tests a message only once.
+     */
+    Optional<Boolean> isWarmAndRunning(String entity) {
+        List<Message> live = messages(entity, false);
+        List<Message> byArrival = arrivals.keySet().stream()
+                .filter(each -> live.contains(each) && each.topic().endsWith("/main"))
+                .toList();
+        List<Field> fields = Stream.of("temp", "rpm")
+                .flatMap(name -> value(live, name).stream())
+                .filter(field -> number(field.value()).isPresent())
+                .toList();
+        if (fields.size() < 2) {
+            return Optional.empty();
+        }
+        Message newest = Collections.max(fields, Comparator.comparingLong(field -> field.source().time()))
+                .source();
+        int index = byArrival.indexOf(newest);
+        boolean isInOrder = fields.stream().allMatch(field -> byArrival.indexOf(field.source()) <= index)
+                && byArrival.stream().limit(index).allMatch(each -> each.time() < newest.time());
+        return isInOrder
+                ? Optional.of(fields.stream().allMatch(field -> number(field.value()).orElseThrow() > Town.THRESHOLD))
+                : Optional.empty();
     }
 
     // Series. Each method returns one step, which is empty if the step has no value.
