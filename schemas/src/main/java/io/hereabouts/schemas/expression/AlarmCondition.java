@@ -1,6 +1,12 @@
 package io.hereabouts.schemas.expression;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.ast.CelMutableExpr;
+import dev.cel.common.navigation.CelNavigableMutableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelVariableResolver;
@@ -30,20 +36,42 @@ public final class AlarmCondition {
 
     private static final String GEOFENCE = "geofence";
     private static final String TIME = "time";
+
+    /** The payload as it was sent. It stands for {@code payload} wherever the expression reads no field's value. */
+    private static final String SENT = "@sent";
+
     private static final Language LANGUAGE = new Language("a message", variables(), SimpleType.BOOL);
 
     private final String expression;
     private final Language.Compiled compiled;
     private final boolean readsGeofence;
     private final List<VariablePath> payloadPaths;
+    private final Set<String> fields;
+    private final Set<String> fieldsRead;
 
     private AlarmCondition(String expression) {
         this.expression = expression;
-        this.compiled = LANGUAGE.compile(expression);
+        this.compiled = LANGUAGE.compile(expression, AlarmCondition::askingTheSentPayload);
+        this.fields = compiled.keysUsed("payload");
+        this.fieldsRead = compiled.keysRead("payload");
         this.readsGeofence = compiled.identifiers().contains(GEOFENCE);
         this.payloadPaths = VariablePath.allIn(compiled.tree()).stream()
                 .filter(path -> path.variable().equals("payload"))
                 .toList();
+    }
+
+    private static CelMutableExpr askingTheSentPayload(CelAbstractSyntaxTree checked, CelMutableExpr root) {
+        Set<Long> ids = VariablePath.otherThanFieldReads("payload", checked);
+        List<CelMutableExpr> nodes = CelNavigableMutableExpr.fromExpr(root)
+                .allNodes()
+                .map(CelNavigableMutableExpr::expr)
+                .filter(node -> ids.contains(node.id()))
+                .toList();
+        for (CelMutableExpr node : nodes) {
+            node.ident().setName(SENT);
+            node.setId(Language.UNCHECKED);
+        }
+        return root;
     }
 
     private static Map<String, CelType> variables() {
@@ -101,13 +129,12 @@ public final class AlarmCondition {
      * reads the topic name, or only fields of the payload that the other condition does not read.
      */
     public boolean concernsOtherMessagesThan(AlarmCondition other) {
-        Set<String> fields = fields();
         return readsTopic() || (!fields.isEmpty() && Collections.disjoint(fields, other.fields()));
     }
 
     /** Returns the top-level fields of the payload that the expression reads or tests. */
     public Set<String> fields() {
-        return compiled.keysUsed("payload");
+        return fields;
     }
 
     /** Returns the properties of a geofence that the expression reads; none if it tests which properties exist. */
@@ -165,6 +192,9 @@ public final class AlarmCondition {
         private final long time;
         private final Budget budget;
 
+        /** The source of the fields that the message lacks; null if the message is tested by itself. */
+        private final @Nullable Input latest;
+
         /**
          * Creates the input for one message, with a {@link Budget} of its own.
          *
@@ -179,9 +209,7 @@ public final class AlarmCondition {
                 ByteBuffer payload,
                 long time,
                 Supplier<Map<String, String>> entityProperties) {
-            this.message = new Variables(topic, entity, userProperties, payload, entityProperties);
-            this.time = time;
-            this.budget = new Budget();
+            this(new Variables(topic, entity, userProperties, payload, entityProperties), time, new Budget(), null);
         }
 
         /**
@@ -190,9 +218,47 @@ public final class AlarmCondition {
          * @param time the present, in milliseconds since 1970
          */
         public Input(ContentFilter.Input value, long time, Budget budget) {
-            this.message = value.variables;
+            this(value.variables, time, budget, null);
+        }
+
+        private Input(Variables message, long time, Budget budget, @Nullable Input latest) {
+            this.message = message;
             this.time = time;
             this.budget = budget;
+            this.latest = latest;
+        }
+
+        /** Returns an input for other values of the same entity, with the same time and the same budget. */
+        public Input withPayload(String topic, ByteBuffer payload) {
+            return new Input(message.ofSameEntity(topic, payload), time, budget, null);
+        }
+
+        /**
+         * Returns this message, with the top-level fields that it lacks taken from another input. {@code has} and
+         * {@code in} still ask this message.
+         */
+        public Input completedBy(Input latestValues) {
+            return new Input(message, time, budget, latestValues);
+        }
+
+        /** Returns whether the payload has one of a condition's fields, and lacks another whose value is read. */
+        public boolean hasOnlySomeFieldsOf(AlarmCondition condition) {
+            return condition.fields.size() > 1
+                    && condition.fields.stream().anyMatch(this::has)
+                    && !condition.fieldsRead.stream().allMatch(this::has);
+        }
+
+        /** Returns whether the payload has a value that a condition reads, and that an earlier message lacks. */
+        public boolean completes(Input earlier, AlarmCondition condition) {
+            return condition.fieldsRead.stream().anyMatch(field -> has(field) && !earlier.has(field));
+        }
+
+        private boolean has(String field) {
+            return !field(field).isMissingNode();
+        }
+
+        private JsonNode field(String name) {
+            return json().orElse(MissingNode.getInstance()).path(name);
         }
 
         /**
@@ -207,11 +273,12 @@ public final class AlarmCondition {
                 return Verdict.FAILED;
             }
             budget.left -= cost;
-            return condition.compiled.test(with(geofence));
+            return condition.compiled.test(with(condition, geofence));
         }
 
         private long cost(AlarmCondition condition, Map<String, String> geofence) {
             long size = Math.max(message.size(), condition.readsGeofence ? EntityExpression.size(geofence) : 0);
+            size += latest == null ? 0 : latest.message.size();
             if (condition.readsProperties()) {
                 // The variable gets its value here, because CEL would turn an exception into a failed test.
                 var _ = message.find(Variables.PROPERTIES);
@@ -235,12 +302,26 @@ public final class AlarmCondition {
             return false;
         }
 
-        private CelVariableResolver with(Map<String, String> geofence) {
+        private CelVariableResolver with(AlarmCondition condition, Map<String, String> geofence) {
+            Optional<Object> completed = latest == null ? Optional.empty() : Optional.of(fieldsFor(condition, latest));
             return name -> switch (name) {
+                case "payload" -> completed.isPresent() ? completed : message.find(name);
+                case SENT -> message.find("payload");
                 case GEOFENCE -> Optional.of(geofence);
                 case TIME -> Optional.of(Instant.ofEpochMilli(time));
                 default -> message.find(name);
             };
+        }
+
+        private Object fieldsFor(AlarmCondition condition, Input latestValues) {
+            ObjectNode values = JsonNodeFactory.instance.objectNode();
+            for (String name : condition.fields) {
+                JsonNode value = has(name) ? field(name) : latestValues.field(name);
+                if (!value.isMissingNode()) {
+                    values.set(name, value);
+                }
+            }
+            return Variables.VALUES.toCel(values);
         }
 
         /**
@@ -253,7 +334,7 @@ public final class AlarmCondition {
             }
             return condition.compiled.identifiers().contains("payload") && json().isEmpty()
                     ? message.payloadProblem()
-                    : LANGUAGE.describeOperandTypes(condition.expression, with(geofence));
+                    : LANGUAGE.describeOperandTypes(condition.expression, with(condition, geofence));
         }
 
         /**

@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A variable in an expression, with the constant keys and indexes that follow it, as in {@code payload[0].bt}.
@@ -59,6 +61,29 @@ record VariablePath(String variable, List<Object> steps, boolean isWholeExpressi
             case INT64_VALUE -> Optional.of(Math.clamp(index.int64Value(), -1, Integer.MAX_VALUE));
             default -> Optional.empty();
         };
+    }
+
+    /**
+     * Returns the ids of the nodes at which an expression uses a variable otherwise than by reading a named field, as
+     * in {@code has(payload.a.b)} and {@code size(payload)}.
+     */
+    static Set<Long> otherThanFieldReads(String variable, CelAbstractSyntaxTree tree) {
+        return CelNavigableAst.fromAst(tree)
+                .getRoot()
+                .allNodes()
+                .filter(node -> node.getKind() == CelExpr.ExprKind.Kind.IDENT)
+                .filter(node -> startingAt(node).variable.equals(variable) && !readsField(node))
+                .map(CelNavigableExpr::id)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean readsField(CelNavigableExpr variable) {
+        CelNavigableExpr node = variable;
+        while (stepAfter(node).isPresent()) {
+            node = node.parent().orElseThrow();
+        }
+        return stepAfter(variable).filter(String.class::isInstance).isPresent()
+                && !node.expr().selectOrDefault().testOnly();
     }
 
     /** Returns the selected part of the variable's value, or a missing node. */

@@ -38,7 +38,7 @@ final class Variables implements CelVariableResolver {
     }
 
     /** Reading is not metered, because the size of the whole payload is limited. */
-    private static final JsonValues VALUES = new JsonValues(characters -> {});
+    static final JsonValues VALUES = new JsonValues(characters -> {});
 
     private final String topic;
     private final String entity;
@@ -69,6 +69,11 @@ final class Variables implements CelVariableResolver {
                 .mapToInt(property ->
                         property.getName().length() + property.getValue().length())
                 .sum();
+    }
+
+    /** Returns the variables of another message about the same entity, which has no user properties. */
+    Variables ofSameEntity(String otherTopic, ByteBuffer otherPayload) {
+        return new Variables(otherTopic, entity, List.of(), otherPayload, entityProperties);
     }
 
     /** Returns the size of the largest variable in bytes, as {@link ContentFilter.Input#size} specifies. */

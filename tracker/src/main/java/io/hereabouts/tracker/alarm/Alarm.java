@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.alarm;
 
+import com.google.common.collect.Sets;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
@@ -7,6 +8,7 @@ import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.RecentFailures;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,9 @@ public final class Alarm {
     private final @Nullable Monitored clear;
     private final boolean clearsFromAnyTopic;
 
+    /** The fields of both conditions. */
+    private final Set<String> fields;
+
     public Alarm(AlarmRule rule) {
         AlarmCondition clears = rule.clear();
         this.rule = rule;
@@ -53,6 +58,7 @@ public final class Alarm {
         this.raise = new Monitored(rule.raise(), new RecentFailures("raise", tolerated));
         this.clear = clears == null ? null : new Monitored(clears, new RecentFailures("clear", tolerated));
         this.clearsFromAnyTopic = clears != null && clears.concernsOtherMessagesThan(rule.raise());
+        this.fields = Set.copyOf(Sets.union(rule.raise().fields(), clears == null ? Set.<String>of() : clears.fields()));
     }
 
     public AlarmRule rule() {
@@ -73,11 +79,11 @@ public final class Alarm {
      *
      * @param geofence the properties of the geofence; empty for an alarm without a collection
      */
-    Verdict test(AlarmCondition.Input message, Map<String, String> geofence, boolean isRaised) {
+    Verdict test(MessageContent message, Map<String, String> geofence, boolean isRaised) {
         if (!isRaised || clear == null) {
-            return raise.test(message, geofence);
+            return raise.test(message.inputFor(rule.raise(), rule.topic()), geofence);
         }
-        return switch (clear.test(message, geofence)) {
+        return switch (clear.test(message.inputFor(clear.condition(), rule.topic()), geofence)) {
             case TRUE -> Verdict.FALSE;
             case FALSE -> Verdict.TRUE;
             case FAILED -> Verdict.FAILED;
@@ -90,8 +96,28 @@ public final class Alarm {
      */
     boolean losesValueBy(MessageContent message, Map<String, String> geofence) {
         return message.input().removesValueOf(rule.raise())
-                && message.input().test(rule.raise(), geofence) != Verdict.TRUE
+                && message.inputFor(rule.raise(), rule.topic()).test(rule.raise(), geofence) != Verdict.TRUE
                 && message.mergedInput().test(rule.raise(), geofence) != Verdict.TRUE;
+    }
+
+    /**
+     * Returns whether another topic name no longer calls for the alarm, because its last message did so only with a
+     * value that this message has changed. A closed door thus ends the alarm that the last speed has raised.
+     *
+     * @param holder the hash of the other topic name
+     * @param hasNoValue whether the message removes a value that {@code raise} needs
+     */
+    boolean releases(
+            int holder, MessageContent message, Map<String, String> geofence, boolean isRaised, boolean hasNoValue) {
+        AlarmCondition clears = isRaised && !hasNoValue ? rule.clear() : null;
+        AlarmCondition condition = clears == null ? rule.raise() : clears;
+        return message.dependentInput(topic -> AlarmTopics.hashOf(topic) == holder, fields, condition, rule.topic())
+                .map(earlier -> switch (earlier.test(condition, geofence)) {
+                    case TRUE -> clears != null;
+                    case FALSE -> clears == null;
+                    case FAILED -> hasNoValue;
+                })
+                .orElse(false);
     }
 
     /**

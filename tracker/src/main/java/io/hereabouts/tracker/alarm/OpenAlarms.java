@@ -107,10 +107,11 @@ final class OpenAlarms {
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
         boolean isHolder = holders.remove(/* element */ (Integer) topics.current());
-        holders.removeIf(topics::hasStopped);
+        holders.removeIf(holder ->
+                topics.hasStopped(holder) || alarm.releases(holder, message, scope.properties(), isRaised, hasNoValue));
         Verdict verdict = hasNoValue
                 ? Verdict.FALSE
-                : alarm.test(message.input(), scope.properties(), isRaised && (isHolder || holders.isEmpty()));
+                : alarm.test(message, scope.properties(), isRaised && (isHolder || holders.isEmpty()));
         if (verdict == Verdict.FAILED) {
             return false;
         }

@@ -290,7 +290,7 @@ export const FORMS = {
             {
                 name: 'test',
                 label: 'Test this condition on',
-                options: { state: 'the latest values of the entity', messages: 'each message by itself' },
+                options: { state: 'the latest values of the entity', messages: 'each new message' },
                 absent: 'messages',
                 hint: 'The latest values suit a state, such as an open door. For an event, such as an SOS, test each message.',
             },
