@@ -9,6 +9,8 @@ import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
+import io.hereabouts.schemas.json.NonFiniteNumbers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,13 +97,16 @@ record VariablePath(String variable, List<Object> steps, boolean isWholeExpressi
         return node;
     }
 
-    /** Returns whether the selected part of the variable's value is null, or lies within a part that is null. */
+    /**
+     * Returns whether the selected part of the variable's value is null, or lies within a part that is null. A device
+     * that quotes its numbers sends {@code "nan"} instead.
+     */
     boolean endsAtNullIn(JsonNode value) {
         JsonNode node = value;
         for (int index = 0; index < steps.size() && !node.isNull(); index++) {
             node = child(node, steps.get(index));
         }
-        return node.isNull();
+        return node.isNull() || (node.isTextual() && NonFiniteNumbers.isWord(StandardCharsets.UTF_8.encode(node.textValue())));
     }
 
     private static JsonNode child(JsonNode node, Object step) {

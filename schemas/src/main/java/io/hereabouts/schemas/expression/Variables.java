@@ -111,6 +111,11 @@ final class Variables implements CelVariableResolver {
         return find("payload").map(parsed -> tree);
     }
 
+    /** Returns whether the whole payload is a word such as {@code nan}. */
+    boolean isNonFinite() {
+        return NonFiniteNumbers.isWord(payload);
+    }
+
     /** Returns the reason why the variable {@code payload} has no value, such as "the payload is not JSON". */
     String payloadProblem() {
         if (payload.remaining() > MAX_SIZE || payloadValues > MAX_VALUES) {

@@ -25,6 +25,13 @@ public final class NonFiniteNumbers {
 
     private NonFiniteNumbers() {}
 
+    /** Returns whether the remaining bytes are just one of the words, apart from white space. */
+    public static boolean isWord(ByteBuffer text) {
+        int begin = endOfSpace(text, text.position());
+        int end = endOfWord(text, begin);
+        return end > begin && endOfSpace(text, end) == text.limit();
+    }
+
     /** Returns the text with nulls. */
     public static String asNulls(String json) {
         byte[] replaced = replace(UTF_8.encode(json));

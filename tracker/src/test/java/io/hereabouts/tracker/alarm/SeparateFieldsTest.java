@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests alarms on messages whose fields come in separate messages. */
@@ -70,6 +71,19 @@ class SeparateFieldsTest {
         assertThat(send("van/7", "speed", "\"30\"")).isEqualTo("raised");
         assertThat(send(doorTopic, "door", true)).isEmpty();
         assertThat(send("van/7", "speed", "nan")).isEqualTo("cleared no-value");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            payload.temp > 8 | {"temp": "9"} | {"temp": "nan"}
+            payload > 8      | 9             | -nan
+            """)
+    void shouldClearIfAFailedSensorSendsItsWordQuotedOrAlone(String raise, String warm, String failed) throws Exception {
+        useAlarm("raise: '%s'".formatted(raise));
+        tracker.publish("van/7", tracker.message("van/7", warm));
+        tracker.publish("van/7", tracker.message("van/7", failed));
+
+        assertThat(tracker.eventTopics()).containsExactly("open/raised", "open/cleared");
     }
 
     @Test

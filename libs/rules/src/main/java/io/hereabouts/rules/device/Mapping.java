@@ -82,7 +82,7 @@ public final class Mapping {
         Set<String> all = new HashSet<>(variables);
         all.addAll(List.of("payload", "text"));
         Scope scope = new Scope(all, wildcards);
-        this.format = PayloadFormat.read(written, limits.tokens());
+        this.format = PayloadFormat.read(written, limits);
         this.each = written.parsed("each", scope::value).orElse(null);
         if (written.has("each")) {
             scope.declare("item");

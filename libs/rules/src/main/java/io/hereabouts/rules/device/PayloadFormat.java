@@ -37,19 +37,26 @@ interface PayloadFormat {
     JsonNode decode(byte[] payload) throws MissingValueException;
 
     /** Parses the key {@code format} of a mapping. Problems are recorded in {@code written}. */
-    static PayloadFormat read(StrictObject written, int maxTokens) {
+    static PayloadFormat read(StrictObject written, MappingLimits limits) {
+        int maxTokens = limits.tokens();
+        // The link to a feed's next page is found by a strict parser, so a page with nan would pass for the last one.
+        boolean acceptsNan = !limits.equals(MappingLimits.FEED);
         Optional<PayloadFormat> read;
         if (written.hasObjectWith("format", "protobuf")) {
             StrictObject format = written.object("format").orElseThrow();
             read = format.object("protobuf").flatMap(keys -> ProtobufFormat.read(keys, maxTokens));
             format.refuseUnknownKeys();
         } else {
-            read = written.parsed("format", name -> named(name, maxTokens));
+            read = written.parsed("format", name -> named(name, maxTokens, acceptsNan));
         }
-        return read.orElseGet(() -> named("json", maxTokens));
+        return read.orElseGet(() -> named("json", maxTokens, acceptsNan));
     }
 
     static PayloadFormat named(String name, int maxTokens) {
+        return named(name, maxTokens, /* acceptsNan= */ false);
+    }
+
+    private static PayloadFormat named(String name, int maxTokens, boolean acceptsNan) {
         StreamReadConstraints limits = StreamReadConstraints.builder()
                 .maxNestingDepth(MAX_DEPTH)
                 .maxTokenCount(maxTokens)
@@ -57,11 +64,11 @@ interface PayloadFormat {
         return switch (name) {
             case "json" -> {
                 PayloadFormat strict = ofJackson("JSON", JsonMappers.untrusted(limits), maxTokens);
-                yield payload -> strict.decode(NonFiniteNumbers.asNulls(payload));
+                yield payload -> strict.decode(acceptsNan ? NonFiniteNumbers.asNulls(payload) : payload);
             }
             case "cbor" -> ofJackson("CBOR", untrustedCbor(limits), maxTokens);
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
-            case "senml" -> new SenmlFormat(named("json", maxTokens), named("cbor", maxTokens));
+            case "senml" -> new SenmlFormat(named("json", maxTokens, acceptsNan), named("cbor", maxTokens));
             default ->
                 throw new IllegalArgumentException("expected json, cbor, gtfs-realtime, senml or"
                         + " {protobuf: {descriptor: <base64>, message: <name>}}");

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.CharConversionException;
@@ -26,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageHints {
 
-    /** A mapping accepts an item with {@code NaN}, so such an item must not hide the link to the next page. */
-    private static final JsonMapper JSON = JsonMappers.untrusted(StreamReadConstraints.defaults())
-            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-            .build();
+    private static final JsonMapper JSON =
+            JsonMappers.untrusted(StreamReadConstraints.defaults()).build();
 
     /** The target and the parameters of one link in a header field. Both may contain commas. */
     private static final Pattern LINK = Pattern.compile("<([^<>]*+)>((?:[^\",<]++|\"[^\"]*+\"){0,100}+)");
