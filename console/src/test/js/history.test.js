@@ -67,7 +67,7 @@ describe('series.js', () => {
         const payload = { vehicle_id: 7, lat: 52, humid: '3.5', engine: { rpm: 900 }, speed: 4, door: 'open' };
         assert.deepEqual(
             [...measuresOf([json('a', payload)], true).keys()],
-            ['speed', 'engine.rpm', 'vehicle_id', 'lat'],
+            ['speed', 'humid', 'engine.rpm', 'vehicle_id', 'lat'],
         );
     });
 

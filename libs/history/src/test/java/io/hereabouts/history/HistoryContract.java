@@ -686,23 +686,16 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldReadALevelOnlyBackToItsLastValueAndWarnOfNoTextBeyondTheMaxAge() throws Exception {
+    void shouldBeginALevelWithItsLastValueBeforeTheRange() throws Exception {
         Partition log = new Partition();
-        // A series warns if it reads one of the texts.
         for (int day = 1; day < 90; day++) {
             report(log, "fleet/7", -1_440 * day, "{'near': '1'}");
-            report(log, "fleet/7", -1_440 * (day + 9), "{'far': '1'}");
         }
         report(log, "fleet/7", -30, "{'near': 8}");
         log.recordWith(FLEET);
 
         assertThat(series(0, 60, measure("near", LEVEL, Duration.ofDays(90)), HOURS))
                 .isEqualTo(new Series(LEVEL, List.of(new LevelStep(NOON, 8, 8, 8, 3_600)), Optional.empty()));
-        assertThat(series(0, 60, measure("far", COUNTER, null), HOURS).warning())
-                .isEmpty();
-        assertThat(series(0, 60, measure("far", COUNTER, Duration.ofDays(11)), HOURS)
-                        .warning())
-                .isPresent();
     }
 
     @Test

@@ -75,8 +75,9 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             case "_+_" -> convertBesideNumber(call);
             case "@in" -> {
                 CelMutableExpr list = operands.get(1);
-                if (list.getKind() == Kind.LIST
-                        && list.list().elements().stream().allMatch(this::isNumber)) {
+                List<CelMutableExpr> elements = list.getKind() == Kind.LIST ? list.list().elements() : List.of();
+                if (elements.stream().anyMatch(this::isNumber)
+                        && elements.stream().allMatch(each -> isNumber(each) || kindOf(each) == CelKind.NULL_TYPE)) {
                     call.setArg(0, asNumber(operands.get(0)));
                 }
             }

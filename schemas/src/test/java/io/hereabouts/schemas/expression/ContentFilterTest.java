@@ -123,9 +123,9 @@ class ContentFilterTest {
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         payload.speed > 50 && 100.5 >= payload['speed'] && payload.list[0] < 0; TRUE
         payload.speed > 80; FALSE
-        payload.speed == 72 && 72.0 == payload.speed && payload.id != 8 && payload.id in [6, 7]; TRUE
+        payload.speed == 72 && 72.0 == payload.speed && payload.id != 8 && payload.id in [null, 7]; TRUE
         payload.speed * 2 == 144 && payload.speed / 2 == 36 && payload.speed % 5 == 2 && -payload.id == -7; TRUE
-        payload.speed + 1 == 73 && payload.speed - payload.id == 65 && payload.speed + payload.id + 1.0 == 80; TRUE
+        payload.speed + 1 == 73 && payload.speed - payload.id == 65 && payload.speed + payload.id + 1.0 == 80.0; TRUE
         payload.speed + payload.id == 79 && payload.speed + payload.n < 100; TRUE
         payload.speed < payload.limit && payload.n < payload.speed && payload.seven < user_properties.limit; TRUE
         payload.id == payload.n && payload.n == payload.id && payload.n != payload.speed; TRUE
