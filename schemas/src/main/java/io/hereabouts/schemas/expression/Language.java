@@ -127,13 +127,19 @@ final class Language {
                     .collect(Collectors.toUnmodifiableSet());
         }
 
-        /** Returns the {@link #keysRead}, and the keys for which the expression tests a variable with {@code has}. */
+        /** Returns the {@link #keysRead}, and the keys that the expression tests with {@code has} or {@code in}. */
         Set<String> keysUsed(String variable) {
             Stream<String> tested = nodesOf(tree)
                     .map(CelExpr::selectOrDefault)
                     .filter(select -> select.operand().identOrDefault().name().equals(variable))
                     .map(CelExpr.CelSelect::field);
-            return Stream.concat(keysRead(variable).stream(), tested).collect(Collectors.toUnmodifiableSet());
+            Stream<String> sought = callsOf("@in", tree).stream()
+                    .filter(call -> call.args().get(1).identOrDefault().name().equals(variable))
+                    .map(call -> call.args().get(0).constantOrDefault())
+                    .filter(key -> key.getKind() == CelConstant.Kind.STRING_VALUE)
+                    .map(CelConstant::stringValue);
+            return Stream.concat(keysRead(variable).stream(), Stream.concat(tested, sought))
+                    .collect(Collectors.toUnmodifiableSet());
         }
 
         /** Returns whether the expression tests a variable for a key, with {@code has} or {@code in}. */

@@ -121,6 +121,18 @@ public final class Alarm {
     }
 
     /**
+     * Returns whether the last message on another topic name calls for the alarm with the latest values, though it did
+     * not when it arrived. A warm sensor does so once its van is loaded.
+     *
+     * @param other the hash of the other topic name
+     */
+    boolean isCalledForBy(int other, MessageContent message, Map<String, String> geofence) {
+        return message.partialInput(topic -> AlarmTopics.hashOf(topic) == other, fields, rule.raise(), rule.topic())
+                .filter(earlier -> earlier.test(rule.raise(), geofence) == Verdict.TRUE)
+                .isPresent();
+    }
+
+    /**
      * Tests the state. A state can satisfy both conditions for a long time. Then {@code clear} prevails, so that the
      * alarm does not alternate.
      */

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.alarm;
 
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.AlarmRule;
+import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
@@ -109,6 +110,14 @@ final class OpenAlarms {
         boolean isHolder = holders.remove(/* element */ (Integer) topics.current());
         holders.removeIf(holder ->
                 topics.hasStopped(holder) || alarm.releases(holder, message, scope.properties(), isRaised, hasNoValue));
+        if (open != null && holders.isEmpty() && !alarm.clearsFromAnyTopic(isRaised)) {
+            topics.recent().stream()
+                    .map(AlarmTopic::getHash)
+                    .filter(other -> other != topics.current() && !topics.hasStopped(other))
+                    .filter(other -> alarm.isCalledForBy(other, message, scope.properties())
+                            && !alarm.releases(other, message, scope.properties(), isRaised, hasNoValue))
+                    .forEach(holders::add);
+        }
         Verdict verdict = hasNoValue
                 ? Verdict.FALSE
                 : alarm.test(message, scope.properties(), isRaised && (isHolder || holders.isEmpty()));

@@ -23,10 +23,15 @@ public final class MessageContent {
     private AlarmCondition.@Nullable Input input;
     private AlarmCondition.@Nullable Input merged;
     private @Nullable CopiedPayload payload;
-    private final Map<TopicFilter, AlarmCondition.Input> latest = new HashMap<>();
-    private final Map<LastSent, AlarmCondition.Input> lastSent = new HashMap<>();
+    private @Nullable LatestFields latest;
+    private final Map<Selection, AlarmCondition.Input> selections = new HashMap<>();
 
-    private record LastSent(String topic, Set<String> fields) {}
+    /**
+     * Some fields for a message on a topic name.
+     *
+     * @param others the topic names of the fields that it lacks; null for the fields of its last message alone
+     */
+    private record Selection(String topic, Set<String> fields, @Nullable TopicFilter others) {}
 
     /**
      * Creates the content of a publication.
@@ -56,26 +61,39 @@ public final class MessageContent {
      * come from the latest values on the topic names of the rule.
      */
     public AlarmCondition.Input inputFor(AlarmCondition condition, TopicFilter topics) {
-        return isCombined() && input().hasOnlySomeFieldsOf(condition) ? input().completedBy(latestOn(topics)) : input();
+        return isCombined() && input().hasOnlySomeFieldsOf(condition)
+                ? input().completedBy(inputOf(new Selection(report.topic(), condition.fields(), topics)))
+                : input();
     }
 
     /**
      * Returns the last message with any of a rule's fields on another topic name, completed by the latest values.
-     * Returns empty unless this message has changed a value that the condition has taken from the latest values for it.
+     * Returns empty unless that message lacks a value that the condition reads, and that this message has.
      */
     public Optional<AlarmCondition.Input> dependentInput(
             Predicate<String> isTopic, Set<String> fields, AlarmCondition condition, TopicFilter topics) {
+        return earlierInput(isTopic, fields, condition, topics, earlier -> input().completes(earlier, condition));
+    }
+
+    /** Like {@link #dependentInput}, but for any message that has only some of the condition's fields. */
+    public Optional<AlarmCondition.Input> partialInput(
+            Predicate<String> isTopic, Set<String> fields, AlarmCondition condition, TopicFilter topics) {
+        return earlierInput(isTopic, fields, condition, topics, earlier -> earlier.hasOnlySomeFieldsOf(condition));
+    }
+
+    private Optional<AlarmCondition.Input> earlierInput(
+            Predicate<String> isTopic,
+            Set<String> fields,
+            AlarmCondition condition,
+            TopicFilter topics,
+            Predicate<AlarmCondition.Input> isWanted) {
         if (!isCombined() || fields.size() < 2) {
             return Optional.empty();
         }
-        return values.get().payloads().stream()
-                .filter(stored -> isTopic.test(stored.getTopic()))
-                .findFirst()
-                .map(stored -> lastSent.computeIfAbsent(
-                        new LastSent(stored.getTopic(), fields),
-                        key -> input().withPayload(key.topic(), LatestFields.lastSent(stored, key.fields()))))
-                .filter(earlier -> input().completes(earlier, condition))
-                .map(earlier -> earlier.completedBy(latestOn(topics)));
+        return latest().topics().stream().filter(isTopic).findFirst().flatMap(topic -> Optional.of(
+                        inputOf(new Selection(topic, fields, null)))
+                .filter(isWanted)
+                .map(earlier -> earlier.completedBy(inputOf(new Selection(topic, condition.fields(), topics)))));
     }
 
     /** The result of an aggregate is complete, so a field that it lacks has no value. */
@@ -83,11 +101,21 @@ public final class MessageContent {
         return report.isLive() && !report.isResult();
     }
 
-    private AlarmCondition.Input latestOn(TopicFilter topics) {
-        return latest.computeIfAbsent(topics, filter -> {
-            Values matching = values.get().onTopics(filter::matches);
-            return input().withPayload(report.topic(), LatestFields.merged(matching, report.reading().time()));
+    private AlarmCondition.Input inputOf(Selection selection) {
+        return selections.computeIfAbsent(selection, key -> {
+            TopicFilter others = key.others();
+            ByteBuffer json = others == null
+                    ? latest().lastSent(key.fields(), key.topic())
+                    : latest().select(key.fields(), key.topic(), others::matches, report.reading().time());
+            return input().withPayload(key.topic(), json);
         });
+    }
+
+    private LatestFields latest() {
+        if (latest == null) {
+            latest = new LatestFields(values.get());
+        }
+        return latest;
     }
 
     /** Returns the message together with the fields that earlier messages on its topic name have set. */

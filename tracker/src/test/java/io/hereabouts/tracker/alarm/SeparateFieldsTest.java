@@ -109,14 +109,44 @@ class SeparateFieldsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"has(payload.sos)", "'sos' in payload"})
+    @ValueSource(strings = {"has(payload.sos)", "has(payload.sos) && payload.sos", "'sos' in payload"})
     void shouldAskOnlyTheMessageWhetherItHasAField(String test) throws Exception {
-        useAlarm("raise: \"%s && payload.sos && payload.speed > 5\"".formatted(test));
+        useAlarm("raise: \"%s && payload.speed > 5\"".formatted(test));
         send("van/7", "speed", 0);
 
         assertThat(send("van/7", "sos", true)).isEmpty();
         assertThat(send("van/7", "speed", 10)).isEmpty();
         assertThat(send("van/7", "sos", true)).isEqualTo("raised");
+    }
+
+    @Test
+    void shouldKeepTheAlarmOfASensorThatWasWarmBeforeTheSharedFieldRaisedIt() throws Exception {
+        useAlarm("raise: 'payload.loaded && payload.temp > 8'");
+        send("van/7", "loaded", false);
+        send("van/7/front", "temp", 4);
+        send("van/7/rear", "temp", 15);
+
+        assertThat(send("van/7", "loaded", true)).isEqualTo("raised");
+        assertThat(send("van/7/front", "temp", 4)).isEmpty();
+        assertThat(send("van/7/rear", "temp", 4)).isEqualTo("cleared");
+    }
+
+    @Test
+    void shouldPreferTheFieldOfTheSameSensor() throws Exception {
+        useAlarm("raise: 'payload.temp > payload.limit'");
+        send("van/7/rear", "limit", -18);
+        send("van/7/front", "limit", 8);
+
+        assertThat(send("van/7/rear", "temp", 0)).isEqualTo("raised");
+    }
+
+    @Test
+    void shouldCompleteADelayedMessageByAnOlderField() throws Exception {
+        useAlarm(OPEN);
+        send("van/7", "door", true, tracker.now() - 600_000);
+        send("van/7", "battery", 80);
+
+        assertThat(send("van/7/can", "speed", 10, tracker.now() - 60_000)).isEqualTo("raised");
     }
 
     @Test

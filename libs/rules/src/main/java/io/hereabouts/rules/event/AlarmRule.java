@@ -33,7 +33,7 @@ public record AlarmRule(
 
     /** What the conditions of an alarm read. */
     public enum Subject {
-        /** Each message by itself, once. */
+        /** Each message, once. The latest values supply the fields that a live message lacks. */
         MESSAGES,
         /** The entity's present values on the matching topic names, whenever the result may have changed. */
         STATE
