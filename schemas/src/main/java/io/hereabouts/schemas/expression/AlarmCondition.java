@@ -295,7 +295,8 @@ public final class AlarmCondition {
         /** Returns whether the payload has {@code null} in place of a value that the condition reads. */
         public boolean removesValueOf(AlarmCondition condition) {
             for (VariablePath path : condition.payloadPaths) {
-                if (json().filter(path::endsAtNullIn).isPresent() || (path.steps().isEmpty() && message.isNonFinite())) {
+                if (json().filter(path::endsAtNullIn).isPresent()
+                        || (path.steps().isEmpty() && message.isNonFinite())) {
                     return true;
                 }
             }

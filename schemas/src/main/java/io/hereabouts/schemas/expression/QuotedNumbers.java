@@ -44,7 +44,8 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
 
     /** Leaves a text of digits to CEL's {@code int}, which keeps all 64 bits. */
     private static Object toFraction(Object value) {
-        boolean isInteger = value instanceof String text && text.chars().allMatch(c -> c == '-' || c == '+' || Character.isDigit(c));
+        boolean isInteger = value instanceof String text
+                && text.chars().allMatch(c -> c == '-' || c == '+' || Character.isDigit(c));
         return isInteger ? value : toNumber(value);
     }
 
@@ -75,7 +76,8 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             case "_+_" -> convertBesideNumber(call);
             case "@in" -> {
                 CelMutableExpr list = operands.get(1);
-                List<CelMutableExpr> elements = list.getKind() == Kind.LIST ? list.list().elements() : List.of();
+                List<CelMutableExpr> elements =
+                        list.getKind() == Kind.LIST ? list.list().elements() : List.of();
                 if (elements.stream().anyMatch(this::isNumber)
                         && elements.stream().allMatch(each -> isNumber(each) || kindOf(each) == CelKind.NULL_TYPE)) {
                     call.setArg(0, asNumber(operands.get(0)));

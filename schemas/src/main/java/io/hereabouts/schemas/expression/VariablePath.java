@@ -106,7 +106,8 @@ record VariablePath(String variable, List<Object> steps, boolean isWholeExpressi
         for (int index = 0; index < steps.size() && !node.isNull(); index++) {
             node = child(node, steps.get(index));
         }
-        return node.isNull() || (node.isTextual() && NonFiniteNumbers.isWord(StandardCharsets.UTF_8.encode(node.textValue())));
+        return node.isNull()
+                || (node.isTextual() && NonFiniteNumbers.isWord(StandardCharsets.UTF_8.encode(node.textValue())));
     }
 
     private static JsonNode child(JsonNode node, Object step) {

@@ -61,7 +61,8 @@ public final class LatestFields {
         List<Field> named = names.stream()
                 .flatMap(name -> Optional.ofNullable(fieldsOn(topic).get(name)).stream())
                 .toList();
-        long last = named.stream().mapToLong(field -> field.measured().time()).max().orElse(0);
+        long last =
+                named.stream().mapToLong(field -> field.measured().time()).max().orElse(0);
         return ObjectValue.encode(
                 named.stream().filter(field -> field.measured().time() == last).toList());
     }

@@ -67,7 +67,8 @@ class ContentFilterTest {
     @ParameterizedTest
     @ValueSource(strings = {"nan", "NaN", "-nan", "-nan(ind)", "inf", "+INF", "-Infinity", "ovf"})
     void shouldReadOnlyTheValueOfAFailedSensorAsNull(String word) {
-        String payload = "{\"note\":\"\\\":%1$s,\\\\\",\"hum\": %1$s ,\"list\":[%1$s,1,%1$s],\"temp\":35}".formatted(word);
+        String payload =
+                "{\"note\":\"\\\":%1$s,\\\\\",\"hum\": %1$s ,\"list\":[%1$s,1,%1$s],\"temp\":35}".formatted(word);
         String condition = "payload.temp == 35 && payload.hum == null && payload.list == [null, 1, null]"
                 + " && payload.note.contains(':%s,')".formatted(word);
 

@@ -235,7 +235,8 @@ final class Agreement {
         }
         for (String entity : Town.ENTITIES) {
             model.isWarmAndRunning(entity)
-                    .ifPresent(holds -> compare("warm-running of " + entity, open("warm-running", entity), holds ? 1 : 0));
+                    .ifPresent(
+                            holds -> compare("warm-running of " + entity, open("warm-running", entity), holds ? 1 : 0));
         }
         boolean isEmpty = !reports(model.result(Town.PARKED, Town.DEPOT, false, now));
         checkAlarm("empty", Town.DEPOT.id(), isEmpty, isEmpty, state);

@@ -260,13 +260,15 @@ final class TownModel {
         if (fields.size() < 2) {
             return Optional.empty();
         }
-        Message newest = Collections.max(fields, Comparator.comparingLong(field -> field.source().time()))
+        Message newest = Collections.max(
+                        fields, Comparator.comparingLong(field -> field.source().time()))
                 .source();
         int index = byArrival.indexOf(newest);
         boolean isInOrder = fields.stream().allMatch(field -> byArrival.indexOf(field.source()) <= index)
                 && byArrival.stream().limit(index).allMatch(each -> each.time() < newest.time());
         return isInOrder
-                ? Optional.of(fields.stream().allMatch(field -> number(field.value()).orElseThrow() > Town.THRESHOLD))
+                ? Optional.of(
+                        fields.stream().allMatch(field -> number(field.value()).orElseThrow() > Town.THRESHOLD))
                 : Optional.empty();
     }
 

@@ -58,7 +58,8 @@ public final class Alarm {
         this.raise = new Monitored(rule.raise(), new RecentFailures("raise", tolerated));
         this.clear = clears == null ? null : new Monitored(clears, new RecentFailures("clear", tolerated));
         this.clearsFromAnyTopic = clears != null && clears.concernsOtherMessagesThan(rule.raise());
-        this.fields = Set.copyOf(Sets.union(rule.raise().fields(), clears == null ? Set.<String>of() : clears.fields()));
+        this.fields =
+                Set.copyOf(Sets.union(rule.raise().fields(), clears == null ? Set.<String>of() : clears.fields()));
     }
 
     public AlarmRule rule() {

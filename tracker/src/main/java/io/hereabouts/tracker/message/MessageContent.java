@@ -31,7 +31,8 @@ public final class MessageContent {
      *
      * @param others the topic names of the fields that it lacks; null for the fields of its last message alone
      */
-    private record Selection(String topic, Set<String> fields, @Nullable TopicFilter others) {}
+    private record Selection(
+            String topic, Set<String> fields, @Nullable TopicFilter others) {}
 
     /**
      * Creates the content of a publication.
@@ -90,10 +91,13 @@ public final class MessageContent {
         if (!isCombined() || fields.size() < 2) {
             return Optional.empty();
         }
-        return latest().topics().stream().filter(isTopic).findFirst().flatMap(topic -> Optional.of(
-                        inputOf(new Selection(topic, fields, null)))
-                .filter(isWanted)
-                .map(earlier -> earlier.completedBy(inputOf(new Selection(topic, condition.fields(), topics)))));
+        return latest().topics().stream()
+                .filter(isTopic)
+                .findFirst()
+                .flatMap(topic -> Optional.of(inputOf(new Selection(topic, fields, null)))
+                        .filter(isWanted)
+                        .map(earlier ->
+                                earlier.completedBy(inputOf(new Selection(topic, condition.fields(), topics)))));
     }
 
     /** The result of an aggregate is complete, so a field that it lacks has no value. */
@@ -106,7 +110,11 @@ public final class MessageContent {
             TopicFilter others = key.others();
             ByteBuffer json = others == null
                     ? latest().lastSent(key.fields(), key.topic())
-                    : latest().select(key.fields(), key.topic(), others::matches, report.reading().time());
+                    : latest().select(
+                                    key.fields(),
+                                    key.topic(),
+                                    others::matches,
+                                    report.reading().time());
             return input().withPayload(key.topic(), json);
         });
     }

@@ -78,7 +78,8 @@ class SeparateFieldsTest {
             payload.temp > 8 | {"temp": "9"} | {"temp": "nan"}
             payload > 8      | 9             | -nan
             """)
-    void shouldClearIfAFailedSensorSendsItsWordQuotedOrAlone(String raise, String warm, String failed) throws Exception {
+    void shouldClearIfAFailedSensorSendsItsWordQuotedOrAlone(String raise, String warm, String failed)
+            throws Exception {
         useAlarm("raise: '%s'".formatted(raise));
         tracker.publish("van/7", tracker.message("van/7", warm));
         tracker.publish("van/7", tracker.message("van/7", failed));

@@ -57,7 +57,8 @@ class DerivationTest {
     @Test
     void shouldKeepThePositionAndTheOtherValuesIfASensorHasFailed() throws Exception {
         Derivation derivation = derive(
-                "to: out\nlocation: {lon: /lon, lat: /lat}", "{\"lon\": 9.5, \"lat\": 47.5, \"temp\": 35, \"hum\": nan}");
+                "to: out\nlocation: {lon: /lon, lat: /lat}",
+                "{\"lon\": 9.5, \"lat\": 47.5, \"temp\": 35, \"hum\": nan}");
 
         assertThat(payloads(derivation)).containsExactly("{\"lon\":9.5,\"lat\":47.5,\"temp\":35,\"hum\":null}");
         assertThat(derivation.publications().getFirst().metadata().location()).isNotNull();
