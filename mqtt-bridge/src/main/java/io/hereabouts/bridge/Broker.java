@@ -1,5 +1,6 @@
 package io.hereabouts.bridge;
 
+import io.hereabouts.bridge.diagnostics.ClientProblems;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.admin.EdgeRoutes;
@@ -133,7 +134,8 @@ public final class Broker {
                 subscribers.fanOut(),
                 devices,
                 publishing.points(),
-                new AccessChecks(security, subscribers.clients));
+                new AccessChecks(security, subscribers.clients),
+                new ClientProblems(loop, subscribers.fanOut().failingFilters(), security.refusals(), sessions.directory()));
     }
 
     private List<RetainedKey> replacedBy(ClientWill will) {

@@ -36,7 +36,7 @@ final class RefusalsCheck {
         } catch (HttpStatusException e) {
             return Optional.of(Check.skipped(NAME, EdgeOptions.advised(e)));
         }
-        String detail = "the latest refused packets and closed connections:" + lines;
+        String detail = "the latest refusals and other problems of clients:" + lines;
         return lines.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Check(NAME, Check.State.HINT, detail, (System.nanoTime() - begin) / 1_000_000));

@@ -86,6 +86,7 @@ public final class ClientsCommand {
                                     .map(Object::toString)
                                     .collect(Collectors.joining("; "))));
             List<String> lines = new ArrayList<>(table(List.of(info)));
+            info.problems().forEach(problem -> lines.add("problem: " + problem));
             lines.addAll(List.of(lastDrop(info), ""));
             lines.addAll(subscriptions.lines());
             return findings.report(

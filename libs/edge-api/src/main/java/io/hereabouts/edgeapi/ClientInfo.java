@@ -1,5 +1,6 @@
 package io.hereabouts.edgeapi;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param protocol the MQTT version of that connection: 3.1, 3.1.1 or 5.0
  * @param inFlight the number of messages that were sent to the client and that it has not acknowledged
  * @param queued the number of messages that are waiting to be sent to the client
+ * @param problems the client's current mistakes for which the edge refuses nothing; the texts are safe to print
  */
 public record ClientInfo(
         String id,
@@ -23,7 +25,7 @@ public record ClientInfo(
         int subscriptions,
         int inFlight,
         int queued,
-        @Nullable Drop lastDrop) {
+        @Nullable Drop lastDrop, List<String> problems) {
 
     /**
      * A message for the client that the edge has dropped.

@@ -47,7 +47,8 @@ public record EdgeSummary(
      *
      * @param at the time of the latest refusal, in ISO 8601
      * @param client the client id; empty if the edge has not read one
-     * @param reason the tag {@code reason} of the metric {@code hereabouts.edge.refused}
+     * @param reason the tag {@code reason} of the metric {@code hereabouts.edge.refused}, or for a mistake that causes
+     *     no refusal, {@code taken_over} or {@code content_filter}
      * @param detail explains the latest refusal
      */
     public record Refusal(String at, long count, String client, String address, String reason, String detail) {}

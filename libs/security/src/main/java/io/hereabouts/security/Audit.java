@@ -66,6 +66,19 @@ public final class Audit {
         }
     }
 
+    /** Logs a mistake of a client for which the edge refuses nothing. The parameters are those of {@link #denied}. */
+    public void clientProblem(String client, String user, String address, String reason, String detail) {
+        if (mayLog("lines")) {
+            LOG.warn(
+                    "problem reason={} client={} user={} address={} detail={}",
+                    reason,
+                    quoted(client),
+                    quoted(user),
+                    address,
+                    quoted(detail));
+        }
+    }
+
     /** Logs that the edge has removed a subscription that the security file no longer allows. */
     public void subscriptionRevoked(String client, String cause) {
         if (mayLog("lines")) {

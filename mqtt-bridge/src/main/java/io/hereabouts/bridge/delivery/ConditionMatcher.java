@@ -60,7 +60,7 @@ final class ConditionMatcher {
         }
     }
 
-    /** Counts the content filters that cannot be evaluated. Delivery needs no other reason for a result. */
+    /** Notes the content filters that cannot be evaluated. Delivery needs no other reason for a result. */
     private final class FilterFailures implements Conditions.Findings {
         @Override
         public boolean wantsAll() {
@@ -81,6 +81,7 @@ final class ConditionMatcher {
             if (verdict == ContentFilter.Verdict.FAILED) {
                 metrics.filterFailed();
             }
+            failingFilters.tested(Objects.requireNonNull(tested), verdict);
         }
     }
 
@@ -91,6 +92,8 @@ final class ConditionMatcher {
     private final CpuQuotas quotas;
     private final LruCache<String, Account> accounts =
             new LruCache<>(MAX_CACHE_BYTES, (client, account) -> ACCOUNT_BYTES + 2 * client.length());
+    private final FailingFilters failingFilters;
+    private @Nullable Subscription tested;
     private @Nullable Message current;
     private ContentFilter.@Nullable Input input;
     private long messages;
@@ -100,6 +103,12 @@ final class ConditionMatcher {
         this.sessions = sessions;
         this.metrics = metrics;
         this.quotas = quotas;
+        this.failingFilters = new FailingFilters(table);
+        table.onChange(failingFilters);
+    }
+
+    FailingFilters failingFilters() {
+        return failingFilters;
     }
 
     /** Returns whether the client is inside the geofence of a message; always true if that is null. */
@@ -145,6 +154,7 @@ final class ConditionMatcher {
 
     private boolean runWithinQuota(Subscription subscription, Message message, BooleanSupplier test) {
         select(message);
+        tested = subscription;
         ContentFilter filter = subscription.constraint().contentFilter();
         if (filter != null) {
             content(message).prepare(filter);

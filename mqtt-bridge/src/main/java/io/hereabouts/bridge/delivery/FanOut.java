@@ -75,6 +75,10 @@ public final class FanOut {
         table.addListener(events);
     }
 
+    public FailingFilters failingFilters() {
+        return matcher.failingFilters();
+    }
+
     /**
      * Returns the recipients of a message, without detecting events.
      *

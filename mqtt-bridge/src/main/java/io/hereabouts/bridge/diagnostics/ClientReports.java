@@ -63,6 +63,7 @@ public final class ClientReports {
     private final FanOut fanOut;
     private final EntityPoints points;
     private final AccessChecks access;
+    private final ClientProblems problems;
 
     public ClientReports(
             EdgeLoop loop,
@@ -72,7 +73,9 @@ public final class ClientReports {
             FanOut fanOut,
             Devices devices,
             EntityPoints points,
-            AccessChecks access) {
+            AccessChecks access,
+            ClientProblems problems) {
+        this.problems = problems;
         this.access = access;
         this.points = points;
         this.devices = devices;
@@ -241,7 +244,8 @@ public final class ClientReports {
                                 drop.reason().tag(),
                                 drop.qos(),
                                 Instant.ofEpochMilli(drop.at()).toString()))
-                        .orElse(null));
+                        .orElse(null),
+                problems.of(client));
     }
 
     private static @Nullable String known(String text) {

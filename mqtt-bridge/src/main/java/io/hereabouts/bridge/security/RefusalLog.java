@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.security;
 
+import java.util.Optional;
 import io.hereabouts.edgeapi.EdgeSummary.Refusal;
 import io.hereabouts.security.Audit;
 import java.time.Duration;
@@ -28,8 +29,11 @@ public final class RefusalLog {
     /** The reasons that apply to all clients at once. The edge logs these conditions, and not each affected client. */
     private static final Set<String> OUTAGES = Set.of("kafka_down", "disk_full", "journal_full", "stopping");
 
-    /** The reasons that are normal for devices on mobile networks. Only the metrics count them. */
-    private static final Set<String> ROUTINE = Set.of("keep_alive", "taken_over");
+    /** This reason is normal for devices on mobile networks. Only the metrics count it. */
+    private static final String KEEP_ALIVE = "keep_alive";
+
+    /** This reason is normal too, unless it recurs; see {@link Takeovers}. */
+    private static final String TAKEN_OVER = "taken_over";
 
     /** The sender of a refused packet. The client id and the user name are empty if they are unknown. */
     public record Sender(String client, String user, String address) {}
@@ -49,6 +53,8 @@ public final class RefusalLog {
     /** The entries in the order of their latest refusals. */
     private final SequencedMap<Key, Entry> entries = new LinkedHashMap<>();
 
+    private final Takeovers takeovers = new Takeovers();
+
     RefusalLog(Audit denials, Audit faults, InstantSource clock, LongSupplier nanoTime) {
         this.denials = denials;
         this.faults = faults;
@@ -58,26 +64,50 @@ public final class RefusalLog {
 
     /** Records and logs a denial of access. The parameters are those of {@link Audit#denied}. */
     public void denied(Sender sender, String packet, String reason, String detail) {
-        remember(sender, reason, detail);
+        remember(sender, reason, detail, 1);
         denials.denied(packet, sender.client(), sender.user(), sender.address(), reason, detail);
     }
 
     /** Records any other refusal. If the sender is refused again for this reason, only one line a minute is logged. */
     public void refused(Sender sender, String packet, String reason, String detail) {
-        if (!OUTAGES.contains(reason) && !ROUTINE.contains(reason) && remember(sender, reason, detail)) {
+        if (reason.equals(TAKEN_OVER)) {
+            addTakeover(sender.client()).ifPresent(all -> problem(sender, reason, all.description(), all.count()));
+        } else if (!OUTAGES.contains(reason) && !reason.equals(KEEP_ALIVE) && remember(sender, reason, detail, 1)) {
             faults.denied(packet, sender.client(), sender.user(), sender.address(), reason, detail);
         }
     }
 
+    /**
+     * Records a mistake of a client that causes no refusal. While the mistake recurs, one line a minute is logged.
+     *
+     * @param count how often the mistake has occurred in all
+     */
+    public void problem(Sender sender, String reason, String detail, long count) {
+        if (remember(sender, reason, detail, count)) {
+            faults.clientProblem(sender.client(), sender.user(), sender.address(), reason, detail);
+        }
+    }
+
+    /** Returns a description of the takeovers of a client id, if they suggest that several devices are using it. */
+    public synchronized Optional<String> sharedId(String client) {
+        return takeovers.abnormal(client, nanoTime.getAsLong()).map(Takeovers.Series::description);
+    }
+
+    private synchronized Optional<Takeovers.Series> addTakeover(String client) {
+        long now = nanoTime.getAsLong();
+        takeovers.add(client, now);
+        return takeovers.abnormal(client, now);
+    }
+
     /** Adds or updates an entry, and returns whether a line in the log is due. */
-    private synchronized boolean remember(Sender sender, String reason, String detail) {
+    private synchronized boolean remember(Sender sender, String reason, String detail, long minCount) {
         long now = nanoTime.getAsLong();
         var key = new Key(Audit.escaped(sender.client()), sender.address(), reason);
         Entry earlier = entries.remove(key);
         if (earlier == null) {
             evictFor(key);
         }
-        long count = earlier == null ? 1 : earlier.refusal().count() + 1;
+        long count = Math.max(minCount, earlier == null ? 1 : earlier.refusal().count() + 1);
         var refusal = new Refusal(
                 clock.instant().toString(), count, key.client(), key.address(), reason, Audit.escaped(detail));
         if (earlier != null && now - earlier.loggedAtNanos() < LOG_INTERVAL.toNanos()) {

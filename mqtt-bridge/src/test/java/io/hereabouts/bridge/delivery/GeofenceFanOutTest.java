@@ -174,6 +174,30 @@ class GeofenceFanOutTest {
                 .isGreaterThan(100);
     }
 
+    @Test
+    void shouldFindOnlyTheContentFiltersThatHaveNeverWorked() {
+        String onlyForA = "topic == 'a' || payload.sped > 5";
+        table.put(subscription("mixed", "#", "n", null, onlyForA));
+        table.put(subscription("wrong", "#", "n", null, "payload.sped > 5"));
+        recipients("a", null, null);
+        table.put(subscription("mixed", "#", "n", null, onlyForA));
+        table.put(subscription("wrong", "#", "n", null, "payload.sped > 5"));
+        IntStream.range(0, 5).forEach(i -> recipients("b", null, null));
+        FailingFilters filters = fanOut.failingFilters();
+
+        assertThat(filters.takeUnreported(10))
+                .extracting(FailingFilters.Failing::description)
+                .containsExactly("the content filter has failed on all 6 messages of #: payload.sped > 5");
+        assertThat(filters.takeUnreported(10)).isEmpty();
+        assertThat(filters.of("wrong")).hasSize(1);
+
+        recipients("b", null, null);
+        table.put(subscription("wrong", "#", "n", null, "payload.speed > 5"));
+
+        assertThat(filters.takeUnreported(10)).isEmpty();
+        assertThat(filters.of("wrong")).isEmpty();
+    }
+
     /** No time passes on the wall clock here, as in an infinitely fast replay. */
     @Test
     void shouldServeTenOrdinarySubscriptionsAtAnyMessageRate() {

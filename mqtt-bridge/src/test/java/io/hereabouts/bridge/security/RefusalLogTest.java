@@ -66,6 +66,25 @@ class RefusalLogTest {
         assertThat(audit.lines()).isNotEmpty().allMatch(line -> line.matches("[ -~…]{1,500}"));
     }
 
+    @Test
+    void shouldNameAClientIdOnlyWhileItIsTakenOverAgainAndAgain() {
+        for (int minute = 0; minute < 400; minute += 20) {
+            now = Duration.ofMinutes(minute);
+            log.refused(new RefusalLog.Sender("roaming", "", "10.0.0.1"), "connection", "taken_over", "");
+        }
+        for (int i = 0; i < 30; i++) {
+            now = now.plusSeconds(1);
+            log.refused(new RefusalLog.Sender("twin", "", "10.0.0.2"), "connection", "taken_over", "");
+        }
+
+        assertThat(audit.lines()).singleElement().asString().contains("twin", "taken over 10 times");
+        assertThat(log.recent()).extracting(Refusal::count).containsExactly(30L);
+        assertThat(log.sharedId("twin")).get().asString().contains("30 times");
+        assertThat(log.sharedId("roaming")).isEmpty();
+        now = now.plusMinutes(16);
+        assertThat(log.sharedId("twin")).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"disk_full", "keep_alive", "taken_over"})
     void shouldReportNeitherOutagesNorRoutineDisconnections(String reason) {

@@ -272,6 +272,26 @@ class AdministrationIT {
     }
 
     @Test
+    void shouldNameASharedClientIdAndAContentFilterThatAlwaysFails() throws Exception {
+        MqttTestClient twin = client(first, "twin", "ann").connect();
+        for (int i = 0; i < 10; i++) {
+            MqttTestClient earlier = twin;
+            twin = client(first, "twin", "ann").connect();
+            assertThat(earlier.awaitDisconnect().getReasonCode().getCode()).isEqualTo(0x8E);
+        }
+        twin.subscribe("twin", AT_LEAST_ONCE, "content-filter", "payload.sped > 5");
+        for (int i = 0; i < 5; i++) {
+            twin.publish("twin", AT_LEAST_ONCE, "{\"speed\": 7}");
+        }
+
+        String[] problems = {"taken over 10 times", "failed on all 5 messages of twin: payload.sped > 5"};
+        await().untilAsserted(() -> {
+            assertThat(get("clients/twin").path("problems").toString()).contains(problems);
+            assertThat(get("edges").findValues("refusals").toString()).contains(problems);
+        });
+    }
+
+    @Test
     void shouldNeedThePermissionAtTheEdgeToo() throws Exception {
         client(second, "boss", "root").connect();
         for (String request : List.of(

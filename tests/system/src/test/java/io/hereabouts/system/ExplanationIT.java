@@ -114,7 +114,7 @@ class ExplanationIT {
         var reported = Subscription.plain(
                 "car", SubscribedFilter.parse("b"), new Subscription.Options(1, false, false, 0, null));
         var diagnosis = new Diagnosis(
-                new ClientInfo("car", EDGE.value(), null, false, null, null, 1, 0, 0, null),
+                new ClientInfo("car", EDGE.value(), null, false, null, null, 1, 0, 0, null, List.of()),
                 null,
                 null,
                 List.of(),

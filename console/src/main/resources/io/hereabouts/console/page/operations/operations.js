@@ -283,10 +283,11 @@ function actions(client, path) {
 
 /** @param {Client} client */
 function clientFacts(client) {
-    const { edge, user, address, protocol, inFlight, queued, lastDrop } = client;
+    const { edge, user, address, protocol, inFlight, queued, lastDrop, problems } = client;
     return pairs(
         Object.entries({
             State: client.connected ? 'connected' : 'offline',
+            Problems: problems.join('. ') || null,
             Edge: edge,
             User: user,
             Address: address,
