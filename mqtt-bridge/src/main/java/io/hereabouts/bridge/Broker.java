@@ -1,6 +1,5 @@
 package io.hereabouts.bridge;
 
-import io.hereabouts.bridge.diagnostics.ClientProblems;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.admin.EdgeRoutes;
@@ -10,6 +9,7 @@ import io.hereabouts.bridge.connection.Connections;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.diagnostics.AccessChecks;
+import io.hereabouts.bridge.diagnostics.ClientProblems;
 import io.hereabouts.bridge.diagnostics.ClientReports;
 import io.hereabouts.bridge.listener.EventLoops;
 import io.hereabouts.bridge.listener.MqttServer;
@@ -135,7 +135,8 @@ public final class Broker {
                 devices,
                 publishing.points(),
                 new AccessChecks(security, subscribers.clients),
-                new ClientProblems(loop, subscribers.fanOut().failingFilters(), security.refusals(), sessions.directory()));
+                new ClientProblems(
+                        loop, subscribers.fanOut().failingFilters(), security.refusals(), sessions.directory()));
     }
 
     private List<RetainedKey> replacedBy(ClientWill will) {

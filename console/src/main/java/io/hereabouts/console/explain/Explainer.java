@@ -116,6 +116,8 @@ public final class Explainer {
             general.add(withoutSubscriptions(report));
         }
         edge.map(Diagnosis::client).flatMap(Explainer::lastDrop).ifPresent(general::add);
+        edge.ifPresent(found ->
+                found.client().problems().forEach(text -> general.add(new Step(Check.SESSION, Result.NOTE, text))));
         Verdict verdict = Verdict.of(general, paths);
         if (rule.map(RuleReport::derived).isPresent()) {
             verdict = verdict.withNote("this answer is about the unchanged message; to ask about a publication that its"

@@ -42,13 +42,13 @@ public record EdgeSummary(
         List<RuleProblem> ruleProblems) {
 
     /**
-     * The packets or connections of one client that the edge has refused for the same reason. All texts are shortened
-     * and escaped, so they are safe to print.
+     * The packets or connections of one client that the edge has refused for the same reason, or a recurring mistake
+     * of the client. All texts are shortened and escaped, so they are safe to print.
      *
      * @param at the time of the latest refusal, in ISO 8601
      * @param client the client id; empty if the edge has not read one
      * @param reason the tag {@code reason} of the metric {@code hereabouts.edge.refused}, or for a mistake that causes
-     *     no refusal, {@code taken_over} or {@code content_filter}
+     *     no refusal, {@code taken_over} or {@code failing_filter}
      * @param detail explains the latest refusal
      */
     public record Refusal(String at, long count, String client, String address, String reason, String detail) {}

@@ -8,6 +8,7 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.schemas.expression.ContentFilter;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Constraint;
@@ -81,7 +82,10 @@ final class ConditionMatcher {
             if (verdict == ContentFilter.Verdict.FAILED) {
                 metrics.filterFailed();
             }
-            failingFilters.tested(Objects.requireNonNull(tested), verdict);
+            // A message that clears a retained message can pass a filter that cannot be evaluated.
+            if (ClearedContent.in(Objects.requireNonNull(current).publication()) == null) {
+                failingFilters.tested(Objects.requireNonNull(tested), verdict);
+            }
         }
     }
 

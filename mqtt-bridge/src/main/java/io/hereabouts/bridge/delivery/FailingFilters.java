@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +25,17 @@ public final class FailingFilters implements SubscriptionTable.ChangeListener {
 
         /** Returns a sentence for the operator. It contains the client's own text, unescaped. */
         public String description() {
-            return "the content filter has failed on all " + messages + " messages of "
-                    + subscription.subscribed().text() + ": "
-                    + Objects.requireNonNull(subscription.constraint().contentFilter())
-                            .expression();
+            ContentFilter filter =
+                    Objects.requireNonNull(subscription.constraint().contentFilter());
+            return "content filter " + filter.expression() + " failed on all " + messages + " messages of "
+                    + subscription.subscribed().text();
         }
     }
 
     private final SubscriptionTable table;
 
     /** The number of failures of each subscription whose content filter has never been evaluated. */
-    private final Map<Subscription, Long> failures = new IdentityHashMap<>();
+    private final IdentityHashMap<Subscription, Long> failures = new IdentityHashMap<>();
 
     private final SequencedSet<Subscription.Key> unreported = new LinkedHashSet<>();
 
@@ -49,6 +48,9 @@ public final class FailingFilters implements SubscriptionTable.ChangeListener {
         ContentFilter filter = after == null ? null : after.constraint().contentFilter();
         Long count = before == null ? null : failures.remove(before);
         if (after == null || filter == null) {
+            if (before != null && count != null) {
+                unreported.remove(before.key());
+            }
             return;
         }
         if (before == null || !filter.equals(before.constraint().contentFilter())) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class ClientProblems {
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
-    private static final int MAX_REPORTS = 50;
+    private static final int MAX_REPORTS = 5;
     private static final int MAX_FILTERS_OF_CLIENT = 3;
 
     private final FailingFilters filters;
@@ -36,7 +36,7 @@ public final class ClientProblems {
         sessions.find(failing.subscription().client()).ifPresent(session -> {
             var sender = new RefusalLog.Sender(
                     session.client(), session.remote().user(), session.remote().address());
-            log.problem(sender, "content_filter", failing.description(), failing.messages());
+            log.problem(sender, "failing_filter", failing.description(), failing.messages());
         });
     }
 

@@ -1,20 +1,22 @@
 package io.hereabouts.bridge.security;
 
-import java.util.Optional;
 import io.hereabouts.edgeapi.EdgeSummary.Refusal;
 import io.hereabouts.security.Audit;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
  * Tells the operator about refused packets and closed connections, because MQTT 3 cannot tell the client, and few
- * devices show the reason strings of MQTT 5. It writes the refusals to the audit log, and keeps the latest
- * {@value #MAX_ENTRIES} for {@code doctor} and the console. Thread-safe.
+ * devices show the reason strings of MQTT 5. It writes the refusals and the recurring mistakes of clients to the audit
+ * log, and keeps the latest {@value #MAX_ENTRIES} for {@code doctor} and the console. Thread-safe.
  */
 public final class RefusalLog {
 
@@ -24,6 +26,7 @@ public final class RefusalLog {
     private static final int MAX_SIMILAR = 5;
 
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration PROBLEM_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MAX_AGE = Duration.ofHours(1);
 
     /** The reasons that apply to all clients at once. The edge logs these conditions, and not each affected client. */
@@ -53,6 +56,9 @@ public final class RefusalLog {
     /** The entries in the order of their latest refusals. */
     private final SequencedMap<Key, Entry> entries = new LinkedHashMap<>();
 
+    /** The time of the last line about each kind of {@link #problem}, in nanoseconds. */
+    private final Map<String, Long> problemLoggedAt = new HashMap<>();
+
     private final Takeovers takeovers = new Takeovers();
 
     RefusalLog(Audit denials, Audit faults, InstantSource clock, LongSupplier nanoTime) {
@@ -78,14 +84,26 @@ public final class RefusalLog {
     }
 
     /**
-     * Records a mistake of a client that causes no refusal. While the mistake recurs, one line a minute is logged.
+     * Records a mistake of a client that causes no refusal. A whole fleet can make the same mistake, so only the
+     * latest few clients are kept for each reason, and only one line is logged in ten seconds.
      *
      * @param count how often the mistake has occurred in all
      */
     public void problem(Sender sender, String reason, String detail, long count) {
-        if (remember(sender, reason, detail, count)) {
+        if (rememberProblem(sender, reason, detail, count)) {
             faults.clientProblem(sender.client(), sender.user(), sender.address(), reason, detail);
         }
+    }
+
+    private synchronized boolean rememberProblem(Sender sender, String reason, String detail, long count) {
+        long now = nanoTime.getAsLong();
+        Long loggedAt = problemLoggedAt.putIfAbsent(reason, now);
+        boolean isDue = remember(sender, reason, detail, count)
+                && (loggedAt == null || now - loggedAt >= PROBLEM_INTERVAL.toNanos());
+        if (isDue) {
+            problemLoggedAt.put(reason, now);
+        }
+        return isDue;
     }
 
     /** Returns a description of the takeovers of a client id, if they suggest that several devices are using it. */
@@ -119,9 +137,10 @@ public final class RefusalLog {
     }
 
     private void evictFor(Key added) {
+        boolean isProblem = problemLoggedAt.containsKey(added.reason());
         List<Key> similar = entries.keySet().stream()
-                .filter(key ->
-                        key.address().equals(added.address()) && key.reason().equals(added.reason()))
+                .filter(key -> key.reason().equals(added.reason())
+                        && (isProblem || key.address().equals(added.address())))
                 .toList();
         if (similar.size() >= MAX_SIMILAR) {
             entries.remove(similar.get(0));

@@ -13,7 +13,7 @@ final class Takeovers {
     private static final int MIN_TAKEOVERS = 10;
 
     /** The longest time between two takeovers of one series. */
-    private static final Duration MAX_GAP = Duration.ofMinutes(15);
+    private static final Duration MAX_GAP = Duration.ofMinutes(2);
 
     private static final long MAX_BYTES = 2L << 20;
     private static final int ENTRY_BYTES = 140;
@@ -22,7 +22,8 @@ final class Takeovers {
     record Series(long count, long lastNanos) {
 
         String description() {
-            return "the client id was taken over " + count + " times in a row; give each device its own id";
+            return "taken over " + count
+                    + " times in a row: two devices use this id, or one reconnects without DISCONNECT";
         }
     }
 
@@ -30,7 +31,8 @@ final class Takeovers {
             new LruCache<>(MAX_BYTES, (client, _) -> ENTRY_BYTES + 2 * client.length());
 
     void add(String client, long nanos) {
-        byClient.put(client, new Series(ongoing(client, nanos).map(Series::count).orElse(0L) + 1, nanos));
+        byClient.put(
+                client, new Series(ongoing(client, nanos).map(Series::count).orElse(0L) + 1, nanos));
     }
 
     /** Returns the client's series if it is still going on, and is too long to be normal. */

@@ -83,7 +83,7 @@ public final class SessionService {
 
     /** Completes with the reason why this release cannot read the client's stored session, if it cannot. */
     public CompletableFuture<Optional<UnknownSchemaException>> unreadable(String client) {
-        return loop.submit(() -> store.peers().registry().unreadable(client));
+        return loop.query(() -> store.peers().registry().unreadable(client));
     }
 
     public ClientDirectory directory() {

@@ -187,7 +187,7 @@ class GeofenceFanOutTest {
 
         assertThat(filters.takeUnreported(10))
                 .extracting(FailingFilters.Failing::description)
-                .containsExactly("the content filter has failed on all 6 messages of #: payload.sped > 5");
+                .containsExactly("content filter payload.sped > 5 failed on all 6 messages of #");
         assertThat(filters.takeUnreported(10)).isEmpty();
         assertThat(filters.of("wrong")).hasSize(1);
 

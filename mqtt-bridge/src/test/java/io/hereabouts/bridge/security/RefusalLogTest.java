@@ -85,6 +85,17 @@ class RefusalLogTest {
         assertThat(log.sharedId("twin")).isEmpty();
     }
 
+    @Test
+    void shouldHideNoRefusalWhenAWholeFleetMakesOneMistake() {
+        refuse("lamp", "10.0.0.1");
+        for (int i = 0; i < 100; i++) {
+            log.problem(new RefusalLog.Sender("bus-" + i, "", "10.0.1." + i), "failing_filter", "", 5);
+        }
+
+        assertThat(log.recent()).extracting(Refusal::client).hasSize(6).endsWith("lamp");
+        assertThat(audit.lines()).hasSize(2);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"disk_full", "keep_alive", "taken_over"})
     void shouldReportNeitherOutagesNorRoutineDisconnections(String reason) {

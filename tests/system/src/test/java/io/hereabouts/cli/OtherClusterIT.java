@@ -113,7 +113,7 @@ class OtherClusterIT {
         awaitOutput("with --cluster, name the sink's session with --id", nameless);
         source.awaitReady();
         assertThat(sink.awaitReady().output())
-                .contains("acks is ignored", "session sink-copies-", "copies: Kafka refuses flush.messages=1");
+                .contains("acks is ignored", "session sink-copies-", "copies: cannot check flush.messages");
 
         Instant now = Instant.now();
         List<String> direct =

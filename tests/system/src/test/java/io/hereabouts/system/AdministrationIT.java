@@ -284,7 +284,7 @@ class AdministrationIT {
             twin.publish("twin", AT_LEAST_ONCE, "{\"speed\": 7}");
         }
 
-        String[] problems = {"taken over 10 times", "failed on all 5 messages of twin: payload.sped > 5"};
+        String[] problems = {"taken over 10 times", "payload.sped > 5 failed on all 5 messages of twin"};
         await().untilAsserted(() -> {
             assertThat(get("clients/twin").path("problems").toString()).contains(problems);
             assertThat(get("edges").findValues("refusals").toString()).contains(problems);

@@ -84,17 +84,19 @@ public final class DurableTopics {
      * is on. The setting is never removed again, because the user may rely on it. Thread-safe.
      *
      * @param admin a client of the cluster that has the Kafka topic
-     * @param warnings receives a line if Kafka refuses the change
+     * @param warnings receives a line if the ACLs hide the setting, or if Kafka refuses the change
      * @throws ExecutionException if Kafka does not answer
      */
     public static void syncUserTopic(Admin admin, TopicCatalogue catalogue, String topic, Consumer<String> warnings)
             throws InterruptedException, ExecutionException {
         DurableTopics topics = new DurableTopics(admin, catalogue);
-        if (catalogue.sync()
-                && topics.describe(Set.of(topic)).containsValue(1)
-                && configOf(admin, resource(topic))
-                        .filter(config -> isOne(config, FLUSH))
-                        .isEmpty()) {
+        if (!catalogue.sync() || !topics.describe(Set.of(topic)).containsValue(1)) {
+            return;
+        }
+        Optional<Config> config = configOf(admin, resource(topic));
+        if (config.isEmpty()) {
+            warnings.accept(topic + ": cannot check flush.messages; unless it is 1, a power cut can lose data");
+        } else if (!isOne(config.get(), FLUSH)) {
             topics.alter(Map.of(topic, set(FLUSH, "1")));
             topics.report(warnings);
         }
