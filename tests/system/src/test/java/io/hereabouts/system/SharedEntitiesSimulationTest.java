@@ -98,6 +98,22 @@ class SharedEntitiesSimulationTest {
     }
 
     @Test
+    void shouldEndOnlyTheVisitsOfCollectionsThatFollowTheFeedAlone() throws Exception {
+        String listed = "collections: {listed: {topic: 'feed/#', geofences: {stages: [{categories: [depot]}]}}, ";
+        tracker.useRules(RULES.replace("collections: {", listed));
+        send("fleet/7", "{'fuel': 50}");
+        poll(feed, LISTED);
+
+        omit(feed);
+        tracker.addSite("depot/2", "POLYGON ((1 1, 2 1, 2 2, 1 2, 1 1))");
+        pass(10);
+        pass(10);
+
+        assertThat(state()).containsExactly("8.5 {fuel=50} []");
+        assertThat(events).containsExactly("enter depots", "enter listed", "exit listed removed");
+    }
+
+    @Test
     void shouldKeepABusThatSendsOnlyItsPosition() throws Exception {
         send("fleet/7", "{}");
         poll(feed, LISTED);

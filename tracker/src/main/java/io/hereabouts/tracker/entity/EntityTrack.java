@@ -164,8 +164,8 @@ public final class EntityTrack {
     }
 
     /**
-     * Removes the values of a feed's item, and the alarms and silences that depend on them. The position and the visits
-     * stay, because the last fix is still the best that is known.
+     * Removes the values of a feed's item, and the alarms and silences that depend on them. The position stays, because
+     * the last fix is still the best that is known. So do the visits of the collections that follow other topic names.
      *
      * @param appendedAt when Kafka stored the request
      * @return false if the entity has ended with the item. The caller must then discard this working copy.
@@ -180,8 +180,16 @@ public final class EntityTrack {
             silence.stopWatching(item.topic());
         }
         if (item.last()) {
-            // Otherwise the feed may have raised the alarm again on the item's next topic name.
+            // After a change of the item's topic name, its alarms and visits go on.
+            late.endUploadEarly();
             alarms.removeTopics(item.topic()::equals);
+            List<String> remaining = values.live().payloads().stream()
+                    .map(StatePayload::getTopic)
+                    .toList();
+            if (!remaining.contains(item.topic())) {
+                where.live().endTopic(item.topic(), remaining);
+                alarms.reconcile(TrackerEvent.REMOVED);
+            }
         }
         live.testState(Math.max(appendedAt, lastHeard));
         return true;

@@ -91,6 +91,30 @@ public final class Trip {
         }
     }
 
+    /**
+     * Ends the visits of the collections that have followed the entity only on a topic name that has ended.
+     *
+     * @param remaining the entity's other topic names
+     */
+    public void endTopic(String topic, List<String> remaining) {
+        StateFix last = fix;
+        if (last == null) {
+            return;
+        }
+        for (CollectionTrack track : List.copyOf(tracks)) {
+            CollectionRule rule = rules.collectionRule(track.getCollection());
+            if (rule != null
+                    && rule.topic().matches(topic)
+                    && remaining.stream().noneMatch(rule.topic()::matches)) {
+                var _ = visits.exitRemoved(track, id -> true, last);
+                tracks.remove(track);
+            }
+        }
+        // Otherwise the next reconciliation would begin these visits again.
+        fixTopic = topic.equals(fixTopic) ? null : fixTopic;
+        changed = true;
+    }
+
     /** Returns whether a track belongs to a collection with moving geofences that no longer follows this trip. */
     private boolean hasLeftMoving(CollectionTrack track) {
         MovingGeofences moving = rules.moving().collection(track.getCollection());
