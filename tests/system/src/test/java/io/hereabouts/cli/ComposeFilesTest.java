@@ -34,7 +34,18 @@ class ComposeFilesTest {
                         .flatMap(service -> service.getValue().path("ports").valueStream())
                         .map(JsonNode::asText))
                 .isNotEmpty()
-                .allMatch(port -> port.matches("127\\.0\\.0\\.1:.*|\\$\\{BIND_ADDRESS:-127.0.0.1}:.*:(1883|8000)"));
+                .allMatch(port -> port.matches(
+                        "127\\.0\\.0\\.1:.*|\\$\\{UNAUTHENTICATED_MQTT_ADDRESS:-127.0.0.1}:.*:(1883|8000)"));
+    }
+
+    @Test
+    void shouldLetTheEdgeAndTheConsoleStartWithoutASecurityFile() throws IOException {
+        assertThat(services(BASE).properties())
+                .filteredOn(service -> service.getValue()
+                        .at("/environment/HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED")
+                        .asBoolean())
+                .extracting(Map.Entry::getKey)
+                .containsExactly("edge", "console");
     }
 
     @Test

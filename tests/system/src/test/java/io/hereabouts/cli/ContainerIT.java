@@ -7,6 +7,8 @@ import io.hereabouts.testkit.process.Http;
 import io.hereabouts.testkit.process.Launcher;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the entry point of the image without Docker, and checks the documented {@code docker run} commands. */
@@ -29,11 +33,20 @@ class ContainerIT {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern DOCKER_RUN = Pattern.compile("(?m)^docker run (.*\\\\\\n)*.*");
 
+    private static final String CHOICE = "HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED";
+
     /** A server that listens only on 127.0.0.1 does not answer at this address, as at that of a container. */
     private static final String OTHER_ADDRESS = "127.0.0.2";
 
     @TempDir
     private Path image;
+
+    @AutoClose
+    private final ServerSocket silentKafka;
+
+    ContainerIT() throws IOException {
+        silentKafka = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"up", "demo"})
@@ -47,9 +60,10 @@ class ContainerIT {
                 "HEREABOUTS_CONSOLE_PORT", String.valueOf(console),
                 "HEREABOUTS_HTTP_PORT", String.valueOf(http),
                 "HEREABOUTS_KAFKA_PORT", "0"));
+        environment.put(CHOICE, "true");
         if (command.equals("demo")) {
             // Even in a container, the demo must not use the Kafka of a real system.
-            environment.put("HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:1");
+            environment.put("HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:" + silentKafka.getLocalPort());
         }
         Launcher.linkInto(installEntrypoint());
 
@@ -61,6 +75,32 @@ class ContainerIT {
             new Socket(OTHER_ADDRESS, mqtt).close();
             new Socket(OTHER_ADDRESS, console).close();
             container.terminate();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "up, mqtt.host",
+        "demo, console.host",
+        "edge, http.host",
+        "edge --set edge.mode=field, http.host",
+        "console --set console.host=0.0.0.0, console.host"
+    })
+    void shouldNotListenOnAllAddressesWithoutASecurityFileOrAChoice(String command, String setting) throws Exception {
+        Launcher.linkInto(installEntrypoint());
+            Map<String, String> environment = Map.of(
+                    "HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS,
+                    "HEREABOUTS_HTTP_HOST", "0.0.0.0",
+                    "HEREABOUTS_HTTP_PORT", "0",
+                    "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:" + silentKafka.getLocalPort(),
+                    "HEREABOUTS_KAFKA_START_TIMEOUT", "1s",
+                    "HEREABOUTS_MQTT_PORT", "0",
+                    "HEREABOUTS_CONSOLE_PORT", "0");
+            String options = command.equals("demo") ? " --for 1s --port 0 --console-port 0" : "";
+
+            try (ShellCommand container = new ShellCommand("./entrypoint " + command + options, image, environment)) {
+                assertThat(container.awaitExit()).as("%s", container).isEqualTo(2);
+                assertThat(container.output()).contains(setting + " is '0.0.0.0'", CHOICE + "=true");
         }
     }
 
@@ -82,7 +122,7 @@ class ContainerIT {
         assertThat(ROOT.resolve("deploy/docker/Dockerfile"))
                 .content()
                 .endsWith("ENTRYPOINT [\"/opt/hereabouts/entrypoint\"]\n")
-                .doesNotContain("MQTT_HOST", "CONSOLE_HOST");
+                .doesNotContain("MQTT_HOST", "CONSOLE_HOST", CHOICE);
     }
 
     @Test
@@ -92,7 +132,7 @@ class ContainerIT {
         assertThat(commands)
                 .hasSize(2)
                 .allSatisfy(command -> assertThat(command)
-                        .contains(" -p 127.0.0.1:1883:1883 ", " -p 127.0.0.1:8080:8080 ")
+                        .contains(" -p 127.0.0.1:1883:1883 ", " -p 127.0.0.1:8080:8080 ", " -e " + CHOICE + "=true ")
                         .doesNotContainPattern(" -p (?!127\\.0\\.0\\.1:)| -P | --net"));
         assertThat(commands.get(1)).contains(" -v hereabouts-data:/var/lib/hereabouts ");
         assertThat(ROOT.resolve("deploy/docker/Dockerfile")).content().contains("\nWORKDIR /var/lib/hereabouts\n");

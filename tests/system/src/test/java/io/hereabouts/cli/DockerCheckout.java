@@ -49,6 +49,7 @@ final class DockerCheckout {
         environment.put("COMPOSE_PROJECT_NAME", "hereabouts-test-" + mqttPort);
         environment.put("FILES", ".");
         environment.put("BIND_ADDRESS", "127.0.0.1");
+        environment.put("UNAUTHENTICATED_MQTT_ADDRESS", "127.0.0.1");
         environment.put("MQTT_PORT", String.valueOf(mqttPort));
         environment.put("WEBSOCKET_PORT", String.valueOf(websocketPort));
         environment.put("CONSOLE_PORT", String.valueOf(consolePort));

@@ -75,6 +75,18 @@ class HelmValuesIT {
     }
 
     @Test
+    void shouldLetOnlyTheEdgesAndTheConsoleStartWithoutASecurityFileIfThatIsChosen() throws IOException {
+        String variable = "HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED";
+        Chart open =
+                Chart.render(Chart.ALL_FEATURES, "--set=security.existingSecret=,security.allowUnauthenticated=true");
+
+        assertThat(List.of("edge", "console", "router", "tracker"))
+                .filteredOn(component -> open.pod(component).toString().contains(variable))
+                .containsExactly("edge", "console");
+        assertThat(Chart.template(Chart.ALL_FEATURES).requireSuccess()).doesNotContain(variable);
+    }
+
+    @Test
     void shouldMountThePasswordsInTheEdgesAndTheConsole() {
         String pods = Chart.template(
                         Chart.ALL_FEATURES, "--set=security.passwordsVolume.persistentVolumeClaim.claimName=fleet")

@@ -111,6 +111,7 @@ class FieldNetworkIT {
                 "mqtt.host=0.0.0.0",
                 "mqtt.port=1883",
                 "http.host=0.0.0.0",
+                "security.allow-unauthenticated=true",
                 "http.port=9400",
                 "overlay.port=7883",
                 "overlay.keystore=" + directory.resolve("keys/e" + host + ".p12"),
