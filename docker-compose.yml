@@ -1,8 +1,8 @@
 # Runs Hereabouts as separate containers on one machine; see docs/guides/installation.md. You need Compose v2 or
 # docker-compose 1.29.
 #
-# No service requires authentication, so all ports are bound to 127.0.0.1. The variable BIND_ADDRESS changes the address
-# of the MQTT and WebSocket ports only. To admit other machines, add deploy/docker/secure.yml.
+# No service requires authentication, so all ports are bound to 127.0.0.1. To admit other machines, add
+# deploy/docker/secure.yml. The variable UNAUTHENTICATED_MQTT_ADDRESS opens MQTT to them without any login.
 
 x-settings: &settings
   HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS: kafka:9092
@@ -192,6 +192,8 @@ services:
     environment:
       <<: *settings
       HEREABOUTS_MQTT_HOST: 0.0.0.0
+      # The service haproxy publishes this service on 127.0.0.1.
+      HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED: "true"
       HEREABOUTS_MQTT_LISTENERS: tcp,websocket
       HEREABOUTS_MQTT_PROXY_PROTOCOL: "true"
       HEREABOUTS_JAVA_OPTS: ${HEREABOUTS_JAVA_OPTS:--Xmx2g}
@@ -215,9 +217,9 @@ services:
       context: deploy/docker
       dockerfile: haproxy.Dockerfile
     ports:
-      - "${BIND_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
-      - "${BIND_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
-      # The console can change the world model and end sessions, so BIND_ADDRESS does not apply to its port.
+      - "${UNAUTHENTICATED_MQTT_ADDRESS:-127.0.0.1}:${MQTT_PORT:-1883}:1883"
+      - "${UNAUTHENTICATED_MQTT_ADDRESS:-127.0.0.1}:${WEBSOCKET_PORT:-8000}:8000"
+      # The console can change the world model and end sessions, so no variable opens its port.
       - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"
     restart: unless-stopped
 
@@ -228,6 +230,8 @@ services:
     environment:
       <<: *world
       HEREABOUTS_CONSOLE_HOST: 0.0.0.0
+      # The service haproxy publishes this service on 127.0.0.1.
+      HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED: "true"
       HEREABOUTS_CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8080}
       HEREABOUTS_CONSOLE_ALLOWED_HOSTS: console
       HEREABOUTS_CONSOLE_ALLOWED_ORIGINS: ${CONSOLE_ALLOWED_ORIGINS:-}

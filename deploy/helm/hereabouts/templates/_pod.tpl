@@ -46,6 +46,8 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 {{- if and $values.security.existingSecret (has .component (list "edge" "console")) }}
   {{- $_ := set $secrets "security" $values.security.existingSecret }}
   {{- $_ := set $settings "security.file" "/etc/hereabouts/security/security.yaml" }}
+{{- else if and $values.security.allowUnauthenticated (has .component (list "edge" "console")) }}
+  {{- $_ := set $settings "security.allow-unauthenticated" "true" }}
 {{- end }}
 
 {{- if and $values.webhooks.existingSecret (eq .component "tracker") }}

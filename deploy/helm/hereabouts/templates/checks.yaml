@@ -68,8 +68,8 @@
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"
     "mqtt.tls.keystore" "mqtt.tls.keystore-password-file" "kafka.bootstrap-servers" "kafka.settings-file"
-    "security.file" "world.kind" "world.postgis.url" "world.postgis.user" "world.postgis.password"
-    "world.postgis.password-file" }}
+    "security.file" "security.allow-unauthenticated" "world.kind" "world.postgis.url" "world.postgis.user"
+    "world.postgis.password" "world.postgis.password-file" }}
 {{- range $name, $_ := .Values.settings }}
   {{- if has $name $reserved }}
     {{- fail (printf "settings must not contain %s, because the chart manages that setting. See values.yaml." $name) }}

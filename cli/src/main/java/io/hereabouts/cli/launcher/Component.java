@@ -114,6 +114,7 @@ public final class Component implements AutoCloseable {
     public static Component start(Kind kind, StackSettings settings, Consumer<String> waits)
             throws StartException, InvalidSettingsException, InterruptedException {
         Wiring wiring = Wiring.of(settings);
+        Exposure.check(settings, kind);
         boolean isField = kind == Kind.EDGE && settings.edge().mode() == StackSettings.Mode.FIELD;
         FieldConfig field = isField ? FieldConfig.of(settings) : null;
         if (kind == Kind.EDGE && !isField) {

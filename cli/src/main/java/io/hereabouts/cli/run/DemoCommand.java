@@ -6,6 +6,7 @@ import io.hereabouts.cli.demo.Demo;
 import io.hereabouts.cli.demo.FieldDemo;
 import io.hereabouts.cli.demo.town.Town;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Exposure;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.runtime.ops.Directories;
@@ -58,7 +59,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     private static final int PROBE_MILLIS = 1000;
     private static final Pattern PORT_VARIABLE = Pattern.compile("HEREABOUTS_(MQTT|CONSOLE)_PORT");
-    private static final Pattern ADDRESS_VARIABLE = Pattern.compile("HEREABOUTS_(MQTT|CONSOLE|HTTP)_(HOST|PORT|URL)");
+    private static final Pattern ADDRESS_VARIABLE =
+            Pattern.compile("HEREABOUTS_((MQTT|CONSOLE|HTTP)_(HOST|PORT|URL)|SECURITY_ALLOW_UNAUTHENTICATED)");
 
     @Option(
             names = "--for",
@@ -131,6 +133,7 @@ public final class DemoCommand implements Callable<Integer> {
         // server starts.
         CompletableFuture<Town> town = CompletableFuture.supplyAsync(() -> Town.generate(Town.DEFAULT_SEED));
         StackSettings settings = settings(directory);
+        Exposure.checkDemo(settings);
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         spec.commandLine()
                 .getErr()
@@ -165,7 +168,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     /**
      * Ignores the user's settings, so that no real system is changed. The exceptions are the ports at which commands
-     * such as {@code pub} and {@code state} look for a server, and the addresses in a container.
+     * such as {@code pub} and {@code state} look for a server, and in a container the addresses and the choice to
+     * open them.
      */
     private StackSettings settings(Path directory) throws InvalidSettingsException {
         Map<String, String> environment = new HashMap<>(System.getenv());

@@ -5,6 +5,7 @@ import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Exposure;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cli.launcher.StartException;
 import io.hereabouts.cli.launcher.Wiring;
@@ -52,6 +53,7 @@ public final class UpCommand implements Callable<Integer> {
         StackSettings settings = options.load(defaults(options.load().data()), Map.of());
         Wiring wiring = Wiring.of(settings);
         ConsoleConfig.of(settings, wiring.kafka(), wiring.topics(), Map.of());
+        Exposure.checkUp(settings);
         ClockWatchdog.start();
         ProcessHealth health = EmbeddedStack.healthWithTrackerAndConsole();
         PrintWriter out = spec.commandLine().getOut();

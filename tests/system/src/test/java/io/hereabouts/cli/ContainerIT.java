@@ -88,19 +88,19 @@ class ContainerIT {
     })
     void shouldNotListenOnAllAddressesWithoutASecurityFileOrAChoice(String command, String setting) throws Exception {
         Launcher.linkInto(installEntrypoint());
-            Map<String, String> environment = Map.of(
-                    "HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS,
-                    "HEREABOUTS_HTTP_HOST", "0.0.0.0",
-                    "HEREABOUTS_HTTP_PORT", "0",
-                    "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:" + silentKafka.getLocalPort(),
-                    "HEREABOUTS_KAFKA_START_TIMEOUT", "1s",
-                    "HEREABOUTS_MQTT_PORT", "0",
-                    "HEREABOUTS_CONSOLE_PORT", "0");
-            String options = command.equals("demo") ? " --for 1s --port 0 --console-port 0" : "";
+        Map<String, String> environment = Map.of(
+                "HEREABOUTS_JAVA_OPTS", Launcher.JAVA_OPTIONS,
+                "HEREABOUTS_HTTP_HOST", "0.0.0.0",
+                "HEREABOUTS_HTTP_PORT", "0",
+                "HEREABOUTS_KAFKA_BOOTSTRAP_SERVERS", "127.0.0.1:" + silentKafka.getLocalPort(),
+                "HEREABOUTS_KAFKA_START_TIMEOUT", "1s",
+                "HEREABOUTS_MQTT_PORT", "0",
+                "HEREABOUTS_CONSOLE_PORT", "0");
+        String options = command.equals("demo") ? " --for 1s --port 0 --console-port 0" : "";
 
-            try (ShellCommand container = new ShellCommand("./entrypoint " + command + options, image, environment)) {
-                assertThat(container.awaitExit()).as("%s", container).isEqualTo(2);
-                assertThat(container.output()).contains(setting + " is '0.0.0.0'", CHOICE + "=true");
+        try (ShellCommand container = new ShellCommand("./entrypoint " + command + options, image, environment)) {
+            assertThat(container.awaitExit()).as("%s", container).isEqualTo(2);
+            assertThat(container.output()).contains(setting + " is '0.0.0.0'", CHOICE + "=true");
         }
     }
 

@@ -216,6 +216,10 @@ public interface StackSettings {
         /** The security file, which contains the users and their ACLs. If absent, every client may do everything. */
         Optional<Path> file();
 
+        /** Whether an edge or a console may listen beyond loopback without a security file. */
+        @WithDefault("false")
+        boolean allowUnauthenticated();
+
         /** The interval at which the security file and {@code rules.file} are checked for changes. */
         @WithDefault("5s")
         Duration reload();
